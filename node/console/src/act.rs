@@ -13,8 +13,8 @@ use comity_core::{MemberId, RecordId, RecordKind};
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::motion;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     dossier: "Give a dossier on {} to “{}”", "Remettre un dossier sur {} à « {} »";
@@ -144,7 +144,7 @@ impl Language {
     }
 }
 
-impl Visit {
+impl RequestContext {
     /// Describes an approval, with names instead of ids.
     pub(crate) async fn approval(&self, approval: &Approval) -> String {
         named(self.language, self.node(), approval).await

@@ -18,9 +18,9 @@ use crate::language::Language;
 use crate::page::{File, Page, PageContent};
 use crate::person::Person;
 use crate::problem::Problem;
+use crate::request_context::{REQUEST_ID, RequestContext};
 use crate::shared::Shared;
 use crate::sign_in::Session;
-use crate::visit::{REQUEST_ID, Visit};
 use crate::{refused_page, search_texts};
 
 /// The field with which a form is sent only to be shown again in another language.
@@ -126,13 +126,13 @@ fn visit(
     person: Person,
     node: Arc<Node>,
     ids: HashMap<String, String>,
-) -> Visit {
+) -> RequestContext {
     let CheckedRequest { language, path, query, form, .. } = asked;
     let node = match &form {
         Some(form) => Arc::new(node.with_request_id(form.get(REQUEST_ID))),
         None => node,
     };
-    Visit {
+    RequestContext {
         query_with_texts: shared.search_texts.with_texts(&session.id, &query),
         language,
         person,
@@ -150,7 +150,7 @@ fn visit(
     }
 }
 
-async fn show(page: &'static Page, visit: Visit, frame: Frame) -> Response {
+async fn show(page: &'static Page, visit: RequestContext, frame: Frame) -> Response {
     let shown = match (page.show)(&visit).await {
         // Without a call to the node, other roles are refused here, as the node would.
         Ok(_) | Err(Problem::Missing) if !page.call.roles.contains(&visit.person.role) => Err(Problem::OtherRole),

@@ -9,12 +9,12 @@ use comity_client::signing::ItemSignature;
 use tokio::task::spawn_blocking;
 
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::signatures;
-use crate::visit::Visit;
 
 /// `items` are all items, with their texts.
 pub(crate) async fn check(
-    visit: &Visit,
+    visit: &RequestContext,
     approval: &Approval,
     items: Vec<BatchItem>,
     struck: BTreeSet<usize>,
@@ -24,7 +24,7 @@ pub(crate) async fn check(
     checked.await.map_err(|_| Problem::NotMade)?
 }
 
-pub(crate) async fn sign(visit: &Visit, to_sign: BatchToSign) -> Result<Vec<ItemSignature>, Problem> {
+pub(crate) async fn sign(visit: &RequestContext, to_sign: BatchToSign) -> Result<Vec<ItemSignature>, Problem> {
     let key = signatures::key(visit)?;
     spawn_blocking(move || to_sign.sign(&key)).await.map_err(|_| Problem::NotMade)
 }

@@ -4,8 +4,8 @@ use comity_client::answer::DisplayNames;
 use comity_core::{Role, SpiffeId};
 
 use crate::person::Person;
+use crate::request_context::RequestContext;
 use crate::shared::Shared;
-use crate::visit::Visit;
 
 impl Shared {
     /// The names of a person's colleagues, for pages that nobody in particular visits. There are none while their node is down.
@@ -17,7 +17,7 @@ impl Shared {
     }
 }
 
-impl Visit {
+impl RequestContext {
     /// A colleague's display name, or else the name in their certificate.
     pub(crate) fn display_name(&self, name: &str) -> String {
         self.display_names.of(name).unwrap_or(name).to_owned()

@@ -10,7 +10,7 @@ use comity_core::subject::Subject;
 use futures::future::try_join_all;
 
 use crate::problem::Problem;
-use crate::visit::Visit;
+use crate::request_context::RequestContext;
 
 /// How many results of a search a form offers.
 pub(crate) const CHOICES_MAX: usize = 20;
@@ -21,7 +21,7 @@ const NAMES_MAX: usize = 5;
 
 /// The entries with a name, or the entry with a number.
 pub(crate) async fn page(
-    visit: &Visit,
+    visit: &RequestContext,
     name: &str,
     all: bool,
     size: usize,
@@ -42,7 +42,7 @@ pub(crate) async fn page(
 /// Entries that may be about a subject, with their texts: `first`, those that have the name that was `typed`, and
 /// those with the subject's numbers or names.
 pub(crate) async fn like(
-    visit: &Visit,
+    visit: &RequestContext,
     subject: &Subject,
     typed: &str,
     first: Option<&EntryId>,
@@ -68,7 +68,7 @@ pub(crate) async fn like(
 
 /// The first entries that a link to this name or number may mean. A merged entry stands for its survivor, and an
 /// annulled one is left out. A recipient's node has no list, and finds none.
-pub(crate) async fn ends(visit: &Visit, name: &str) -> Result<Vec<End>, Problem> {
+pub(crate) async fn ends(visit: &RequestContext, name: &str) -> Result<Vec<End>, Problem> {
     if name.is_empty() || !visit.node().row().voting {
         return Ok(Vec::new());
     }

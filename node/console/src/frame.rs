@@ -16,12 +16,12 @@ use crate::pages;
 use crate::parts::{Cell, Form, field_id};
 use crate::person::Person;
 use crate::problem::Problem;
+use crate::request_context::{RequestContext, is_within};
 use crate::secrets::FormOf;
 use crate::shared::Shared;
 use crate::texts::{fill, texts};
 use crate::tour_bar::Bar;
 use crate::tour_stops::Arrival;
-use crate::visit::{Visit, is_within};
 
 texts! { pub(crate) struct Words {
     service: "Sanctions casework", "Instruction des dossiers de sanctions";
@@ -180,14 +180,14 @@ impl Frame {
     }
 
     /// From now on its pages, also those of errors, call the person by the display name.
-    pub(crate) fn name_person(&mut self, visit: &Visit) {
+    pub(crate) fn name_person(&mut self, visit: &RequestContext) {
         if let Some(person) = &mut self.person {
             person.name = visit.display_name(&person.name);
         }
     }
 
     /// The whole page, with the error if its form could not be carried out.
-    pub(crate) async fn page(&self, shown: PageContent, visit: &Visit) -> Response {
+    pub(crate) async fn page(&self, shown: PageContent, visit: &RequestContext) -> Response {
         let status = visit.problem.as_ref().map_or(StatusCode::OK, Problem::status);
         let wrong = visit.problem.as_ref().map(|problem| self.wrong(problem, visit));
         self.shared.branding.remember(visit.node());
@@ -244,7 +244,7 @@ impl Frame {
         self.render(problem.status(), Page { wrong, kept, switch_at, ..self.empty(&shown) })
     }
 
-    fn wrong(&self, problem: &Problem, visit: &Visit) -> Wrong {
+    fn wrong(&self, problem: &Problem, visit: &RequestContext) -> Wrong {
         let labels = visit.labels.lock().unwrap_or_else(PoisonError::into_inner);
         let mut fields = problem.fields(self.language);
         // The title of a proposal is the name of its subject. The field of the name has the error already.

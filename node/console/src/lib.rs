@@ -74,6 +74,7 @@ mod read_date;
 mod record_words;
 mod refusals;
 mod refused_page;
+mod request_context;
 mod reviews;
 mod roster;
 mod routes;
@@ -96,7 +97,6 @@ mod translations;
 #[cfg(test)]
 mod troubleshooting_tests;
 mod unverified;
-mod visit;
 
 pub use comity_design::Emblem;
 

@@ -8,8 +8,8 @@ use crate::case::{Case, dated};
 use crate::language::Language;
 use crate::parts::Cell;
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     name_only: "no entry is linked", "aucune inscription n’est liée";
@@ -30,7 +30,7 @@ pub(crate) fn end_cell(language: Language, end: &End) -> Cell {
 }
 
 /// Puts the present name into each link that has only a number. A name that the text itself has stays, because it will be published.
-pub(crate) async fn name_links(visit: &Visit, cases: Vec<&mut Case>) -> Result<(), Problem> {
+pub(crate) async fn name_links(visit: &RequestContext, cases: Vec<&mut Case>) -> Result<(), Problem> {
     let number = |link: &Link| link.number().filter(|_| !link.has_name());
     let numbers = cases.iter().flat_map(|case| &case.links).filter_map(number).collect();
     let ends = Box::pin(Entry::ends(visit.node(), numbers)).await?;

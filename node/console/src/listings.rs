@@ -1,9 +1,9 @@
 //! Makes the lists of a page from the values after its `?`.
 
 use crate::parts::{Listing, Table};
-use crate::visit::Visit;
+use crate::request_context::RequestContext;
 
-impl Visit {
+impl RequestContext {
     /// A list that sorts, filters and counts. `table` has all rows.
     pub(crate) fn listing(&self, table: Table) -> Listing {
         self.named_listing("", table)

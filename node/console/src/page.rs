@@ -9,7 +9,7 @@ use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::parts::{Caution, Cell};
 use crate::problem::Problem;
-use crate::visit::Visit;
+use crate::request_context::RequestContext;
 
 /// One page.
 #[derive(Debug)]
@@ -21,9 +21,9 @@ pub struct Page {
     /// Its name in the navigation. `None` if it is not there.
     pub(crate) in_navigation: Option<fn(Language) -> &'static str>,
     /// Makes the page, including text that was typed into its form before.
-    pub(crate) show: for<'a> fn(&'a Visit) -> PageFuture<'a, PageContent>,
+    pub(crate) show: for<'a> fn(&'a RequestContext) -> PageFuture<'a, PageContent>,
     /// Carries out its form. `None` if it has no form.
-    pub(crate) send: Option<for<'a> fn(&'a Visit) -> PageFuture<'a, Done>>,
+    pub(crate) send: Option<for<'a> fn(&'a RequestContext) -> PageFuture<'a, Done>>,
 }
 
 /// The result of a function of a page.

@@ -18,11 +18,11 @@ use crate::page::PageContent;
 use crate::parts::Form;
 use crate::person::Person;
 use crate::problem::Problem;
+use crate::request_context::{REQUEST_ID, TOKEN};
 use crate::secrets::FormOf;
 use crate::shared::Shared;
 use crate::texts::texts;
 use crate::tour_bar;
-use crate::visit::{REQUEST_ID, TOKEN};
 
 texts! { struct Words {
     title: "Agree on sanctions and keep your secrets", "Des sanctions décidées ensemble, des secrets préservés";

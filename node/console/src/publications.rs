@@ -4,14 +4,14 @@ use comity_client::answer::{PublicLeaf, Publication};
 use comity_core::list::EntryId;
 
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::unverified;
-use crate::visit::Visit;
 
 /// How many publications about one entry are shown.
 const LEAVES_MAX: usize = 1_000;
 
 /// The publications about an entry, the oldest first.
-pub(crate) async fn publications(visit: &Visit, entry: &EntryId) -> Result<Vec<Publication>, Problem> {
+pub(crate) async fn publications(visit: &RequestContext, entry: &EntryId) -> Result<Vec<Publication>, Problem> {
     let leaves = PublicLeaf::list(visit.node(), Some(entry), LEAVES_MAX).await?;
     let parsed = leaves.into_iter().map(PublicLeaf::parse).collect::<Result<_, _>>();
     parsed.map_err(|error| Problem::NotProved(unverified::invalid_publication(visit.language, &error)))

@@ -3,10 +3,10 @@
 use comity_client::answer::PageRefusal;
 
 use crate::problem::Problem;
-use crate::visit::Visit;
+use crate::request_context::RequestContext;
 
 /// `page` is the pattern of the address.
-pub(crate) async fn record(visit: &Visit, page: &str, problem: &Problem) {
+pub(crate) async fn record(visit: &RequestContext, page: &str, problem: &Problem) {
     let refusal = match problem {
         Problem::OtherRole => PageRefusal::OtherRole,
         Problem::Missing => PageRefusal::NotFound,

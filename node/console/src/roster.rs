@@ -4,19 +4,19 @@ use comity_client::answer::{MemberStatus, NodeStatus, Roster};
 use comity_core::MemberId;
 
 use crate::problem::Problem;
-use crate::visit::Visit;
+use crate::request_context::RequestContext;
 
 /// All active ones except the person's own, sorted by name.
-pub(crate) async fn others(visit: &Visit) -> Result<Vec<MemberId>, Problem> {
+pub(crate) async fn others(visit: &RequestContext) -> Result<Vec<MemberId>, Problem> {
     with_status(visit, |status| status == MemberStatus::Active).await
 }
 
 /// The same with those that are suspended or expelled, as far as the node can name them.
-pub(crate) async fn all_others(visit: &Visit) -> Result<Vec<MemberId>, Problem> {
+pub(crate) async fn all_others(visit: &RequestContext) -> Result<Vec<MemberId>, Problem> {
     with_status(visit, |_| true).await
 }
 
-async fn with_status(visit: &Visit, is_wanted: fn(MemberStatus) -> bool) -> Result<Vec<MemberId>, Problem> {
+async fn with_status(visit: &RequestContext, is_wanted: fn(MemberStatus) -> bool) -> Result<Vec<MemberId>, Problem> {
     let mut ids: Vec<MemberId> = if visit.node().row().voting {
         let members = Roster::get(visit.node()).await?.members.into_iter();
         members.filter(|member| is_wanted(member.status)).map(|member| member.member).collect()

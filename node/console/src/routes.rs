@@ -18,10 +18,10 @@ use crate::guard::{CheckedRequest, ROLE};
 use crate::language::Language;
 use crate::notices::Notice;
 use crate::problem::Problem;
+use crate::request_context::{REQUEST_ID, TOKEN};
 use crate::secrets::FormOf;
 use crate::shared::Shared;
 use crate::tour_stops::Tour;
-use crate::visit::{REQUEST_ID, TOKEN};
 use crate::{branding, pages, people, tour};
 
 /// The routes of a console on loopback, where a link signs people in.

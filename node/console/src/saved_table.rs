@@ -7,8 +7,8 @@ use crate::fields::address;
 use crate::language::Language;
 use crate::page::{File, PageContent};
 use crate::parts::{Cell, NextPage, Table};
+use crate::request_context::RequestContext;
 use crate::texts::fill;
-use crate::visit::Visit;
 
 /// With these bytes at the beginning, spreadsheets read the file as UTF-8.
 const MARK: &str = "\u{FEFF}";
@@ -17,7 +17,7 @@ const SAVE: (&str, &str) = ("save", "csv");
 
 impl Table {
     /// The file, if it was requested. `name` is its name without `.csv`. The table must have all rows.
-    pub(crate) fn saved(&self, visit: &Visit, name: &str) -> Option<PageContent> {
+    pub(crate) fn saved(&self, visit: &RequestContext, name: &str) -> Option<PageContent> {
         let is_wanted = visit.asked(SAVE.0) == SAVE.1;
         is_wanted.then(|| {
             let bytes = self.to_csv(visit.language).into_bytes();
@@ -26,7 +26,7 @@ impl Table {
     }
 
     /// The link to the file, for pages that answer with [`Table::saved`].
-    pub(crate) fn save(&self, visit: &Visit) -> Cell {
+    pub(crate) fn save(&self, visit: &RequestContext) -> Cell {
         let asked = visit.query.iter().filter(|(name, _)| *name != NextPage::TOKEN);
         Cell::link(self.words.save, address(&visit.path, asked.chain([SAVE])))
     }

@@ -13,8 +13,8 @@ use crate::case::{self, Case, source_record, subject_facts};
 use crate::language::{Language, plain};
 use crate::parts::{Cell, Fact, Run, Tone};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { pub(crate) struct Words {
     legend: "In the fields that identify the subject, words that the other record lacks are highlighted.",
@@ -56,7 +56,7 @@ pub(crate) struct Row {
 
 impl SideBySide {
     /// Reads and compares two records, each of an official list or of the agreed one.
-    pub(crate) async fn read(visit: &Visit, [a, b]: [&SourceRecord; 2]) -> Result<Self, Problem> {
+    pub(crate) async fn read(visit: &RequestContext, [a, b]: [&SourceRecord; 2]) -> Result<Self, Problem> {
         let (first, more_of_first) = Box::pin(read(visit, a)).await?;
         let (second, more_of_second) = Box::pin(read(visit, b)).await?;
         let mut compared = Self::new(visit.language, &[first, second]);
@@ -65,7 +65,7 @@ impl SideBySide {
     }
 
     /// The entry that goes and the one that stays. `None` for any other motion, and if a text is missing.
-    pub(crate) async fn of_merger(visit: &Visit, motion: Option<&Motion>) -> Result<Option<Self>, Problem> {
+    pub(crate) async fn of_merger(visit: &RequestContext, motion: Option<&Motion>) -> Result<Option<Self>, Problem> {
         let Some(Motion::Merge { entry, into }) = motion else { return Ok(None) };
         let mut compared = match Self::read(visit, [entry, into].map(SourceRecord::of_entry).each_ref()).await {
             Err(Problem::Missing) => return Ok(None),
@@ -114,7 +114,7 @@ impl SideBySide {
 }
 
 /// A record, and what only an entry has: its involvement, attacks and proceedings.
-async fn read(visit: &Visit, record: &SourceRecord) -> Result<(Designation, Vec<Fact>), Problem> {
+async fn read(visit: &RequestContext, record: &SourceRecord) -> Result<(Designation, Vec<Fact>), Problem> {
     let Some(entry) = record.entry() else {
         let imported = ImportedRecord::get(visit.node(), record).await?.unchecked().map_err(|_| Problem::NotMade)?;
         return Ok((imported, Vec::new()));

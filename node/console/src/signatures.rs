@@ -9,8 +9,8 @@ use comity_core::list::Command;
 use crate::page::Done;
 use crate::pages::approvals::cautions::{marking, of_approval_in_full};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     waits: "Requested: {}. It now awaits a colleague’s approval.", "Demande enregistrée : {}. Elle attend maintenant l’approbation d’un collègue.";
@@ -23,7 +23,7 @@ texts! { struct Words {
 /// The result of a request that waits for another person. If the author must sign too, this signs the command, after `is_asked` has
 /// confirmed that it is the requested one.
 pub(crate) async fn deferred(
-    visit: &Visit,
+    visit: &RequestContext,
     to: String,
     approval: Approval,
     is_asked: impl Fn(&Command) -> bool + Send,
@@ -48,13 +48,13 @@ pub(crate) async fn deferred(
 }
 
 /// Signs a pending request. Its text must be known.
-pub(crate) fn sign(visit: &Visit, waiting: &ToSign) -> Result<EnvelopeSignature, Problem> {
+pub(crate) fn sign(visit: &RequestContext, waiting: &ToSign) -> Result<EnvelopeSignature, Problem> {
     waiting.ensure_text()?;
     Ok(signing::sign(&waiting.command, &key(visit)?))
 }
 
 /// The signing key of this person.
-pub(crate) fn key(visit: &Visit) -> Result<SigningKeyFile, Problem> {
+pub(crate) fn key(visit: &RequestContext) -> Result<SigningKeyFile, Problem> {
     if visit.is_served_by_node() {
         return Err(Problem::SignElsewhere);
     }

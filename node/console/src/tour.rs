@@ -13,11 +13,11 @@ use crate::marking::HighestMarking;
 use crate::page::PageContent;
 use crate::parts::Form;
 use crate::problem::Problem;
+use crate::request_context::{REQUEST_ID, TOKEN};
 use crate::secrets::FormOf;
 use crate::shared::Shared;
 use crate::texts::texts;
 use crate::tour_stops::{Arrival, BankResult, Detour, Scene, TourRequest};
-use crate::visit::{REQUEST_ID, TOKEN};
 
 texts! { struct Words {
     title: "The tour, and more to see", "La visite, et d’autres choses à voir";

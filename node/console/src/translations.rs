@@ -7,11 +7,11 @@ use comity_core::proposal::{PublicPart, Translation};
 use crate::case::{Case, translation_label};
 use crate::problem::Problem;
 use crate::publications::publications;
-use crate::visit::Visit;
+use crate::request_context::RequestContext;
 
 /// The translations of a text that an earlier text of the entry had beside another statement.
 pub(crate) async fn outdated<'a>(
-    visit: &Visit,
+    visit: &RequestContext,
     part: &'a PublicPart,
     entry: Option<&EntryId>,
 ) -> Result<Vec<&'a Translation>, Problem> {
@@ -27,7 +27,7 @@ pub(crate) async fn outdated<'a>(
 
 /// Marks the outdated translations in their labels. The cases are texts of this entry, or would amend it.
 pub(crate) async fn mark_outdated(
-    visit: &Visit,
+    visit: &RequestContext,
     cases: Vec<&mut Case>,
     entry: Option<&EntryId>,
 ) -> Result<(), Problem> {

@@ -37,7 +37,7 @@ use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
 use crate::parts::{Cell, Listing, Table};
 use crate::problem::Problem;
-use crate::visit::Visit;
+use crate::request_context::RequestContext;
 
 pub(super) const PAGES: &[Page] = &[
     Page {
@@ -77,7 +77,7 @@ struct List {
     older_text: &'static str,
 }
 
-async fn list(visit: &Visit) -> Result<PageContent, Problem> {
+async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let filter = ApprovalFilter { decided: true, about: None };
     let (approvals, token) = Approval::page(visit.node(), &filter, PAGE_SIZE, visit.asked(OLDER)).await?;

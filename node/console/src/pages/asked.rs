@@ -15,8 +15,8 @@ use crate::marking::HighestMarking;
 use crate::page::PageContent;
 use crate::parts::{Cell, Table};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::texts;
-use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Pending and unsuccessful approvals", "Approbations en attente ou sans suite";
@@ -37,7 +37,7 @@ pub(super) struct Asked(Vec<Approval>);
 impl Asked {
     /// The ministry's pending approvals, and an operator's own unsuccessful ones. Those that were requested again are left out,
     /// except sets.
-    pub(super) async fn of_person(visit: &Visit) -> Result<Self, Problem> {
+    pub(super) async fn of_person(visit: &RequestContext) -> Result<Self, Problem> {
         let (mut ended, pending) = match visit.person.role {
             Role::Operator => futures::try_join!(Self::ended(visit), Self::pending(visit, None))?,
             Role::Policy => return Self::pending(visit, None).await,
@@ -47,14 +47,14 @@ impl Asked {
         Ok(ended)
     }
 
-    pub(super) async fn pending(visit: &Visit, about: Option<String>) -> Result<Self, Problem> {
+    pub(super) async fn pending(visit: &RequestContext, about: Option<String>) -> Result<Self, Problem> {
         let (mut approvals, _) =
             Approval::list(visit.node(), &ApprovalFilter { decided: false, about }, PENDING_MAX).await?;
         approvals.retain(|approval| approval.state == ApprovalState::Pending);
         Ok(Self(approvals))
     }
 
-    async fn ended(visit: &Visit) -> Result<Self, Problem> {
+    async fn ended(visit: &RequestContext) -> Result<Self, Problem> {
         let filter = ApprovalFilter { decided: true, about: None };
         let mut asked = Self(Approval::list(visit.node(), &filter, NEWEST_MAX).await?.0);
         let (now, mut seen) = (Timestamp::now(), HashSet::new());
@@ -83,12 +83,12 @@ impl Asked {
         HighestMarking::of_approvals(&self.0)
     }
 
-    async fn links(&self, visit: &Visit) -> Vec<Cell> {
+    async fn links(&self, visit: &RequestContext) -> Vec<Cell> {
         let text = visit.approval_sentences(&self.0).await;
         self.0.iter().zip(text).map(|(it, text)| Cell::link(text, format!("/approvals/{}", it.id))).collect()
     }
 
-    pub(super) async fn table(&self, visit: &Visit) -> Table {
+    pub(super) async fn table(&self, visit: &RequestContext) -> Table {
         let (language, words) = (visit.language, Words::of(visit.language));
         let links = self.links(visit).await;
         let rows = self.0.iter().zip(links).map(|(approval, link)| {
@@ -126,7 +126,7 @@ const fn is_unsuccessful(state: ApprovalState) -> bool {
 }
 
 impl PageContent {
-    async fn with_links_to(mut self, visit: &Visit, asked: Asked) -> Self {
+    async fn with_links_to(mut self, visit: &RequestContext, asked: Asked) -> Self {
         for (approval, link) in asked.0.iter().zip(asked.links(visit).await) {
             match approval.has_lapsed() {
                 true => self.lapsed.push(link.note(cause_of_lapse(visit.language, approval))),
@@ -138,7 +138,11 @@ impl PageContent {
     }
 
     /// Adds links to the pending approvals about a record, ballot, entry or policy.
-    pub(super) async fn with_undecided(self, visit: &Visit, about: impl Display + Send) -> Result<Self, Problem> {
+    pub(super) async fn with_undecided(
+        self,
+        visit: &RequestContext,
+        about: impl Display + Send,
+    ) -> Result<Self, Problem> {
         let about = about.to_string();
         let may_see = match visit.person.role {
             Role::Operator | Role::Approver => true,
@@ -154,7 +158,11 @@ impl PageContent {
     }
 
     /// Adds links to the pending approvals of policies for any of these partners.
-    pub(super) async fn with_undecided_policies(self, visit: &Visit, parties: &[MemberId]) -> Result<Self, Problem> {
+    pub(super) async fn with_undecided_policies(
+        self,
+        visit: &RequestContext,
+        parties: &[MemberId],
+    ) -> Result<Self, Problem> {
         if !matches!(visit.person.role, Role::Policy | Role::Approver) {
             return Ok(self);
         }

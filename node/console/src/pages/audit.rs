@@ -24,8 +24,8 @@ use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
 use crate::parts::{Cell, Fact};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::texts;
-use crate::visit::Visit;
 
 /// The call that reads the answers.
 const READ: &str = "AuditService/WatchAccessRecords";
@@ -127,7 +127,7 @@ struct List {
     proof: Vec<Fact>,
 }
 
-async fn list(visit: &Visit) -> Result<PageContent, Problem> {
+async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
     let words = Words::of(visit.language);
     let proof = proof::of_log(visit).await?;
     let questions = Kind::OFFERED.map(|kind| question_link(visit.language, kind));

@@ -25,7 +25,7 @@ use self::words::Words;
 use crate::page::{Page, PageContent};
 use crate::parts::{Cell, Listing, Search, Table};
 use crate::problem::Problem;
-use crate::visit::Visit;
+use crate::request_context::RequestContext;
 
 pub(super) const PAGES: &[Page] = &[
     Page {
@@ -78,7 +78,7 @@ struct List {
     more: &'static str,
 }
 
-async fn list(visit: &Visit) -> Result<PageContent, Problem> {
+async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let name = visit.searched();
     let is_all = visit.asked("all") == "yes";

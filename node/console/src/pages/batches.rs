@@ -19,8 +19,8 @@ use crate::marking::HighestMarking;
 use crate::page::{Done, Page, PageContent};
 use crate::parts::Cell;
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::texts;
-use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Batches", "Lots";
@@ -104,7 +104,7 @@ struct Index {
     kinds: Vec<Cell>,
 }
 
-fn index(visit: &Visit) -> Result<PageContent, Problem> {
+fn index(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let page = if visit.node().row().voting {
         let kinds = vec![
@@ -123,7 +123,7 @@ fn index(visit: &Visit) -> Result<PageContent, Problem> {
     PageContent::new(words.title, HighestMarking::default(), &page)
 }
 
-async fn show(visit: &Visit, kind: Kind) -> Result<PageContent, Problem> {
+async fn show(visit: &RequestContext, kind: Kind) -> Result<PageContent, Problem> {
     if visit.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
@@ -142,7 +142,7 @@ async fn show(visit: &Visit, kind: Kind) -> Result<PageContent, Problem> {
     }
 }
 
-async fn check(visit: &Visit, kind: Kind, selection: &Selection<'_>) -> Result<PageContent, Problem> {
+async fn check(visit: &RequestContext, kind: Kind, selection: &Selection<'_>) -> Result<PageContent, Problem> {
     match kind {
         Kind::Table => Box::pin(table::check(visit, selection)).await,
         Kind::Votes => Box::pin(votes::check(visit, selection)).await,
@@ -151,7 +151,7 @@ async fn check(visit: &Visit, kind: Kind, selection: &Selection<'_>) -> Result<P
     }
 }
 
-async fn send(visit: &Visit, kind: Kind) -> Result<Done, Problem> {
+async fn send(visit: &RequestContext, kind: Kind) -> Result<Done, Problem> {
     if visit.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }

@@ -31,8 +31,8 @@ use crate::motion::kind_of;
 use crate::page::{Page, PageContent};
 use crate::parts::{Actions, Cell, Event, Stages, Table};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 pub(super) const PAGES: &[Page] = &[
     Page {
@@ -124,11 +124,11 @@ struct Tables {
     tables: Vec<Table>,
 }
 
-async fn of_any(visit: &Visit) -> Result<PageContent, Problem> {
+async fn of_any(visit: &RequestContext) -> Result<PageContent, Problem> {
     Box::pin(show(visit, Box::pin(CaseFile::read(visit, visit.parsed_id("id")?)).await?)).await
 }
 
-async fn of_proposal(visit: &Visit) -> Result<PageContent, Problem> {
+async fn of_proposal(visit: &RequestContext) -> Result<PageContent, Problem> {
     let id @ CaseId::Proposal(_) = visit.parsed_id("id")? else { return Err(Problem::Missing) };
     let file = Box::pin(CaseFile::read(visit, id)).await?;
     if file.opened.is_none() && file.discussed.is_none() {
@@ -137,11 +137,11 @@ async fn of_proposal(visit: &Visit) -> Result<PageContent, Problem> {
     Box::pin(show(visit, file)).await
 }
 
-async fn of_entry(visit: &Visit) -> Result<PageContent, Problem> {
+async fn of_entry(visit: &RequestContext) -> Result<PageContent, Problem> {
     Box::pin(show(visit, Box::pin(CaseFile::read(visit, CaseId::Entry(visit.parsed_id("id")?))).await?)).await
 }
 
-async fn show(visit: &Visit, file: Box<CaseFile>) -> Result<PageContent, Problem> {
+async fn show(visit: &RequestContext, file: Box<CaseFile>) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let proposal = file.opened.as_ref().map(|(record, status)| Box::pin(of_opened(visit, &file, record, status)));
     let entry =
@@ -232,7 +232,7 @@ async fn show(visit: &Visit, file: Box<CaseFile>) -> Result<PageContent, Problem
 }
 
 async fn of_opened(
-    visit: &Visit,
+    visit: &RequestContext,
     file: &CaseFile,
     record: &Record,
     status: &ProposalStatus,
@@ -246,7 +246,7 @@ async fn of_opened(
 }
 
 /// Makes a proposal a dated document. The heading, the status and the text of the page are those of its entry.
-fn put_below_entry(visit: &Visit, file: &CaseFile, section: &mut CasePart) -> Result<(), Problem> {
+fn put_below_entry(visit: &RequestContext, file: &CaseFile, section: &mut CasePart) -> Result<(), Problem> {
     let words = Words::of(visit.language);
     let written = file.opened.as_ref().and_then(|(record, _)| record.write_time());
     let heading = ProposalHeading {
@@ -260,7 +260,7 @@ fn put_below_entry(visit: &Visit, file: &CaseFile, section: &mut CasePart) -> Re
 }
 
 /// The text of an open ballot, if the reader has neither the proposal nor an entry.
-async fn of_ballot(visit: &Visit, file: &CaseFile, ballot: &Ballot) -> Result<CasePart, Problem> {
+async fn of_ballot(visit: &RequestContext, file: &CaseFile, ballot: &Ballot) -> Result<CasePart, Problem> {
     let mut page = PageContent::default();
     let has_text = file.entry.is_some()
         || file

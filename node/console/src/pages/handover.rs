@@ -14,10 +14,10 @@ use crate::marking::HighestMarking;
 use crate::page::{Done, Page, PageContent};
 use crate::parts::{Cell, Choice, CompleteForm, Confirm, Item, Table};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
 use crate::time_zone;
-use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Chain of custody", "Chaîne de conservation";
@@ -64,7 +64,7 @@ struct Custody {
     form: Option<CompleteForm>,
 }
 
-async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let (record, evidence) = own_evidence(visit).await?;
     let rows = evidence.custody.iter().map(|event| {
@@ -104,7 +104,7 @@ async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     content.with_undecided(visit, &record.id).await
 }
 
-async fn send(visit: &Visit) -> Result<Done, Problem> {
+async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let words = Words::of(visit.language);
     let (record, evidence) = own_evidence(visit).await?;
     let mut reader = Reader::new(visit.language, visit.typed.clone());

@@ -8,8 +8,8 @@ use crate::marking::{self, HighestMarking};
 use crate::page::{Page, PageContent};
 use crate::parts::{Cell, Fact};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::texts;
-use crate::visit::Visit;
 
 pub(super) const PAGES: &[Page] = &[Page {
     path: "/help",
@@ -82,7 +82,7 @@ struct Help {
     markings: [Fact; 5],
 }
 
-fn show(visit: &Visit) -> Result<PageContent, Problem> {
+fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let tier = |tier: Tier| Cell { tier: Some(tier), ..Cell::from(language.term("tier", tier.as_str())) };
     let page = Help {

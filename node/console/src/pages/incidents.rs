@@ -15,8 +15,8 @@ use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
 use crate::parts::{Cell, Listing, Table};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     intro: "An incident records an attack: when and where it happened, the agent used, and who has been found responsible. It can be shared with partners and cited in proposals.", "Une fiche d’incident décrit une attaque : sa date, son lieu, l’agent employé et les responsabilités établies. Elle peut être partagée avec des partenaires et citée dans des propositions.";
@@ -71,7 +71,7 @@ struct List {
     listing: Listing,
 }
 
-async fn list(visit: &Visit) -> Result<PageContent, Problem> {
+async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let (records, has_more) =
         Record::list(visit.node(), &RecordFilter::of_kind(RecordKind::Incident), LISTED_MAX).await?;

@@ -19,8 +19,8 @@ use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
 use crate::parts::{Cell, Fact, Table, Tone};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::fill;
-use crate::visit::Visit;
 
 pub(super) const PAGES: &[Page] = &[
     Page {
@@ -67,11 +67,11 @@ pub(super) const PAGES: &[Page] = &[
     },
 ];
 
-async fn all(visit: &Visit) -> Result<Vec<InquiryStatus>, Problem> {
+async fn all(visit: &RequestContext) -> Result<Vec<InquiryStatus>, Problem> {
     Ok(InquiryStatus::list(visit.node(), None).await?)
 }
 
-async fn list(visit: &Visit) -> Result<PageContent, Problem> {
+async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let inquiries = all(visit).await?;
     let rows = inquiries.iter().map(|InquiryStatus { record, due, asked }| {
@@ -97,7 +97,7 @@ async fn list(visit: &Visit) -> Result<PageContent, Problem> {
     PageContent::new(words.title, marking, &RecordPage { listings, links, ..RecordPage::default() })
 }
 
-async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words, node, id) = (visit.language, Words::of(visit.language), visit.node(), visit.parsed_id("id")?);
     let (mut status, fitting) =
         futures::try_join!(InquiryStatus::list(node, Some(id)), InquiryStatus::fitting_records(node, id))?;

@@ -5,9 +5,9 @@ use jiff::{SignedDuration, Timestamp};
 
 use crate::language::Language;
 use crate::parts::Field;
+use crate::request_context::RequestContext;
 use crate::texts::texts;
 use crate::time_zone;
-use crate::visit::Visit;
 
 texts! { struct Words {
     label: "Last day of access (optional)", "Dernier jour d’accès (facultatif)";
@@ -21,14 +21,14 @@ pub(super) const FIELD: &str = "until";
 pub(super) const PRESENT_END: &str = "present_end";
 
 /// The field, filled with the last day before `end`.
-pub(super) fn field(visit: &Visit, end: Option<Timestamp>) -> Field {
+pub(super) fn field(visit: &RequestContext, end: Option<Timestamp>) -> Field {
     let words = Words::of(visit.language);
     let day = end.and_then(|end| last_day(visit.language, end, time_zone::local()));
     visit.field(FIELD, words.label).hint(words.hint).value(day.unwrap_or_default())
 }
 
 /// The end of the day that was typed. `None` if none was.
-pub(super) fn typed_end(visit: &Visit) -> Result<Option<Timestamp>, &'static str> {
+pub(super) fn typed_end(visit: &RequestContext) -> Result<Option<Timestamp>, &'static str> {
     let present = visit.typed(PRESENT_END).parse().ok();
     end_of(visit.language, visit.typed(FIELD), present, Timestamp::now(), time_zone::local())
 }

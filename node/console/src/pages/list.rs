@@ -30,8 +30,8 @@ use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
 use crate::parts::{Cell, Listing, NextPage, Search, Table};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::fill;
-use crate::visit::Visit;
 
 /// How many entries are fetched while the list is neither sorted nor filtered. A longer list is shown in parts.
 const PART: usize = 1_000;
@@ -119,7 +119,7 @@ struct List {
     links: Vec<Cell>,
 }
 
-async fn list(visit: &Visit) -> Result<PageContent, Problem> {
+async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let is_all = visit.asked("all") == "yes";
     let is_whole = SORT_AND_FILTER.iter().any(|name| !visit.asked(name).is_empty());
@@ -157,7 +157,7 @@ async fn list(visit: &Visit) -> Result<PageContent, Problem> {
     PageContent::new(words.title, HighestMarking::default(), &page)
 }
 
-fn row(visit: &Visit, entry: &Entry) -> Vec<Cell> {
+fn row(visit: &RequestContext, entry: &Entry) -> Vec<Cell> {
     let (language, words, id) = (visit.language, Words::of(visit.language), &entry.id);
     let in_force = || entry.measures.iter().filter(|it| it.is_in_force());
     let mut states: Vec<&str> = in_force().map(|it| language.member(it.member.as_str())).collect();

@@ -9,8 +9,8 @@ use comity_core::subject::SourceRecord;
 use crate::fields::address;
 use crate::language::Language;
 use crate::parts::{Cell, Listing};
+use crate::request_context::RequestContext;
 use crate::texts::texts;
-use crate::visit::Visit;
 
 texts! { pub(super) struct Sections {
     lists: "Official lists", "Listes officielles";
@@ -35,7 +35,7 @@ pub(super) struct ListingsPage {
 }
 
 impl ListingsPage {
-    pub(super) fn new(visit: &Visit, intro: &'static str, listings: Vec<Listing>) -> Self {
+    pub(super) fn new(visit: &RequestContext, intro: &'static str, listings: Vec<Listing>) -> Self {
         Self { intro, neighbours: neighbours(visit), listings }
     }
 
@@ -46,7 +46,7 @@ impl ListingsPage {
 }
 
 /// Links to the other pages of the work with official lists.
-pub(super) fn neighbours(visit: &Visit) -> Vec<Cell> {
+pub(super) fn neighbours(visit: &RequestContext) -> Vec<Cell> {
     let titles = Sections::of(visit.language);
     let scope = (visit.person.role == Role::Operator).then_some((titles.scope, SCOPE_PATH));
     let pages = [(titles.lists, LISTS_PATH), (titles.gaps, GAPS_PATH), (titles.matches, MATCHES_PATH)];

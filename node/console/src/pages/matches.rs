@@ -15,7 +15,7 @@ use crate::page::{Page, PageContent};
 use crate::pages::list_work::{ListingsPage, MATCHES_PATH, PAIR_PATH, Sections, pair_address};
 use crate::parts::{Cell, Table};
 use crate::problem::Problem;
-use crate::visit::Visit;
+use crate::request_context::RequestContext;
 
 pub(super) const PAGES: &[Page] = &[
     Page {
@@ -34,7 +34,7 @@ pub(super) const PAGES: &[Page] = &[
     },
 ];
 
-async fn list(visit: &Visit) -> Result<PageContent, Problem> {
+async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let (undecided, decisions) = (Undecided::get(visit.node()).await?, MatchDecision::all(visit.node()).await?);
     let to = |a, b| if visit.person.role == Role::Operator { pair_address(a, b) } else { String::new() };

@@ -10,8 +10,8 @@ use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
 use crate::parts::Cell;
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::texts;
-use crate::visit::Visit;
 
 pub(super) const PAGES: &[Page] = &[Page {
     path: "/more",
@@ -66,7 +66,7 @@ struct More {
     links: Vec<Cell>,
 }
 
-fn show(visit: &Visit) -> Result<PageContent, Problem> {
+fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let links = links(visit, |page| !is_in_header(page, visit.person.role));
     let links =
         links.into_iter().map(|link| Cell { note: purpose(visit.language, &link.to).to_owned(), ..link }).collect();
@@ -74,7 +74,7 @@ fn show(visit: &Visit) -> Result<PageContent, Problem> {
 }
 
 /// Links to the sections that are wanted, and that this person can open.
-pub(super) fn links(visit: &Visit, is_wanted: impl Fn(&Page) -> bool) -> Vec<Cell> {
+pub(super) fn links(visit: &RequestContext, is_wanted: impl Fn(&Page) -> bool) -> Vec<Cell> {
     let words = Words::of(visit.language);
     let pages = SUBJECTS.iter().copied().flatten();
     let pages = pages.filter(|page| page.call.roles.contains(&visit.person.role) && is_wanted(page));

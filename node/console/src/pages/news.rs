@@ -13,8 +13,8 @@ use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
 use crate::parts::{Cell, Listing, Table};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 pub(super) const PAGES: &[Page] = &[Page {
     path: "/news",
@@ -50,7 +50,7 @@ pub(super) struct Headlines {
 
 impl Headlines {
     /// `None` for a role that has no news.
-    pub(super) async fn latest(visit: &Visit) -> Result<Option<Self>, Problem> {
+    pub(super) async fn latest(visit: &RequestContext) -> Result<Option<Self>, Problem> {
         if !matches!(visit.person.role, Role::Operator | Role::Approver) {
             return Ok(None);
         }
@@ -58,7 +58,7 @@ impl Headlines {
         Ok(Some(Self::of(visit, news).await?))
     }
 
-    async fn of(visit: &Visit, news: News) -> Result<Self, Problem> {
+    async fn of(visit: &RequestContext, news: News) -> Result<Self, Problem> {
         let (language, words) = (visit.language, Words::of(visit.language));
         let named = news.lines.iter().filter(|line| line.count == 1 && line.subject.is_empty());
         let has_title = |kind| matches!(kind, RecordKind::Proposal | RecordKind::Incident | RecordKind::Evidence);
@@ -88,7 +88,7 @@ struct List {
 }
 
 /// With `kind` and `state`: the events that one line stands for.
-async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let kind = NewsKind::from_raw(&RawCode::new(visit.asked("kind")));
     let news = News::get(visit.node(), kind, visit.asked("state").parse().ok(), LINES_MAX).await?;

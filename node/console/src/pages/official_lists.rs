@@ -11,9 +11,9 @@ use crate::page::{Page, PageContent};
 use crate::pages::list_work::{LISTS_PATH, ListingsPage, Sections};
 use crate::parts::{Cell, Table, Tone};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::side_by_side::changes;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     intro: "Your administrator imports these lists. An import never changes the agreed list: what you have to do \
@@ -52,7 +52,7 @@ pub(super) const PAGES: &[Page] = &[Page {
     send: None,
 }];
 
-async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let counts = |counts: [u64; 3]| fill(words.counts, &counts.map(|it| it.to_string()).each_ref().map(String::as_str));
     let (mut lists, mut changed) = (Vec::new(), Vec::new());

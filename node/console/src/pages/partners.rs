@@ -24,9 +24,9 @@ use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
 use crate::parts::{Cell, Listing, Table, Tone};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::roster;
 use crate::texts::texts;
-use crate::visit::Visit;
 
 pub(super) const PAGES: &[Page] = &[
     Page {
@@ -158,7 +158,7 @@ struct List {
     partners: Listing,
 }
 
-async fn list(visit: &Visit) -> Result<PageContent, Problem> {
+async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let (in_force, blocked) = try_join!(Policy::in_force_with_texts(visit.node()), BlockedAnswer::all(visit.node()))?;
     let active = roster::others(visit).await?;

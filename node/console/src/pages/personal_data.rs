@@ -16,8 +16,8 @@ use crate::marking::HighestMarking;
 use crate::page::{Done, Page, PageContent};
 use crate::parts::{Cell, Form, Item, Table};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 const ROWS_MAX: usize = 1_000;
 
@@ -174,7 +174,7 @@ impl PersonalDataPage {
     }
 }
 
-fn form(visit: &Visit) -> PersonalDataPage {
+fn form(visit: &RequestContext) -> PersonalDataPage {
     let words = Words::of(visit.language);
     let kept = [words.kept_own, words.kept_copies, words.kept_entries, words.kept_always, words.kept_outside];
     PersonalDataPage {
@@ -188,7 +188,7 @@ fn form(visit: &Visit) -> PersonalDataPage {
     }
 }
 
-async fn send(visit: &Visit) -> Result<Done, Problem> {
+async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let (words, mut page) = (Words::of(visit.language), form(visit));
     let found = PersonalDataHits::find(visit.node(), visit.typed("name"), ROWS_MAX).await?;
     let mut columns = vec![words.what, words.place, words.fields, words.marking];
@@ -215,7 +215,7 @@ async fn send(visit: &Visit) -> Result<Done, Problem> {
     Ok(Done::show(page.content(records.and(&ballots))?.status(status.into()).cautions(cautions)))
 }
 
-fn row(visit: &Visit, found: &PersonalDataHit) -> Vec<Cell> {
+fn row(visit: &RequestContext, found: &PersonalDataHit) -> Vec<Cell> {
     let (language, words, id) = (visit.language, Words::of(visit.language), &found.id);
     let (place, to) = match found.place {
         Place::OwnRecord => (words.own, address_of_record(found)),
@@ -252,7 +252,7 @@ fn row(visit: &Visit, found: &PersonalDataHit) -> Vec<Cell> {
     row
 }
 
-fn can_be_ticked(visit: &Visit, found: &PersonalDataHit) -> bool {
+fn can_be_ticked(visit: &RequestContext, found: &PersonalDataHit) -> bool {
     visit.person.role == Role::Operator && found.place == Place::OwnRecord
 }
 

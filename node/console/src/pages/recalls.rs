@@ -12,9 +12,9 @@ use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
 use crate::parts::{Cell, Fact, Table};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::roster;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 pub(super) const PAGES: &[Page] = &[
     Page {
@@ -51,7 +51,7 @@ texts! { struct Words {
     more: "Only the {} most recent recalls are shown.", "Seuls les {} rappels les plus récents sont affichés.";
 } }
 
-async fn list(visit: &Visit) -> Result<PageContent, Problem> {
+async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words, common) = (visit.language, Words::of(visit.language), record_page::Words::of(visit.language));
     let (recalls, has_more) = Recall::list(visit.node(), LISTED_MAX).await?;
     let link = |record: RecordId, recall: RecordId| Cell::link(record.to_string(), format!("/recalls/{recall}"));
@@ -89,7 +89,7 @@ async fn list(visit: &Visit) -> Result<PageContent, Problem> {
     PageContent::new(words.title, HighestMarking::default(), &page)
 }
 
-fn retained_table(visit: &Visit, retained: &[RetainedCopy]) -> Table {
+fn retained_table(visit: &RequestContext, retained: &[RetainedCopy]) -> Table {
     let language = visit.language;
     let words = Words::of(language);
     let common = record_page::Words::of(language);
@@ -107,7 +107,7 @@ fn retained_table(visit: &Visit, retained: &[RetainedCopy]) -> Table {
 }
 
 /// The id is that of the recall or of the record.
-async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let id: RecordId = visit.parsed_id("id")?;
     let content = if id.originator() == visit.person.member {
         Box::pin(made::show(visit, id)).await?

@@ -17,8 +17,8 @@ use comity_core::rpc::Rpc;
 
 use crate::page::Page;
 use crate::parts::Cell;
+use crate::request_context::RequestContext;
 use crate::texts::texts;
-use crate::visit::Visit;
 
 pub(super) const PAGES: &[Page] = &[
     Page {
@@ -82,7 +82,7 @@ texts! { struct Words {
 } }
 
 /// The links to what this person can do with the record now.
-pub(super) fn links(visit: &Visit, record: &Record) -> Vec<Cell> {
+pub(super) fn links(visit: &RequestContext, record: &Record) -> Vec<Cell> {
     let words = Words::of(visit.language);
     let may_erase = visit.person.role == Role::Operator && record.originator == visit.person.member;
     let erase = may_erase.then(|| Cell::destructive(words.erase, format!("/records/{}/erase", record.id)));

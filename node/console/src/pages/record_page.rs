@@ -10,8 +10,8 @@ use crate::marking::HighestMarking;
 use crate::page::PageContent;
 use crate::parts::{Cell, CompleteForm, Fact, Item, Listing};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::texts;
-use crate::visit::Visit;
 
 texts! { pub(super) struct Words {
     record: "Record", "Document";
@@ -37,7 +37,12 @@ pub(super) struct RecordPage {
 
 impl RecordPage {
     /// The page of an action on a record, below the record's own page.
-    pub(super) async fn below(self, visit: &Visit, title: &str, record: &Record) -> Result<PageContent, Problem> {
+    pub(super) async fn below(
+        self,
+        visit: &RequestContext,
+        title: &str,
+        record: &Record,
+    ) -> Result<PageContent, Problem> {
         let title_of_record = capitalised(&visit.language.record_title(record));
         let has_name = !title_of_record.is_empty() && !record.is_withdrawn_or_recalled();
         let name = if has_name { title_of_record } else { record.id.to_string() };
@@ -48,7 +53,7 @@ impl RecordPage {
 }
 
 /// The record in the address. Other roles are refused first, so that they are not logged as having opened it.
-pub(super) async fn for_operator(visit: &Visit) -> Result<Record, Problem> {
+pub(super) async fn for_operator(visit: &RequestContext) -> Result<Record, Problem> {
     if visit.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
@@ -56,7 +61,7 @@ pub(super) async fn for_operator(visit: &Visit) -> Result<Record, Problem> {
 }
 
 /// The same with its consents and onward grants, for an operator who is about to take it back.
-pub(super) async fn with_grants(visit: &Visit) -> Result<Record, Problem> {
+pub(super) async fn with_grants(visit: &RequestContext) -> Result<Record, Problem> {
     if visit.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
@@ -64,7 +69,7 @@ pub(super) async fn with_grants(visit: &Visit) -> Result<Record, Problem> {
 }
 
 /// The own evidence reference in the address, for an operator.
-pub(super) async fn own_evidence(visit: &Visit) -> Result<(Record, Box<Evidence>), Problem> {
+pub(super) async fn own_evidence(visit: &RequestContext) -> Result<(Record, Box<Evidence>), Problem> {
     let record = for_operator(visit).await?;
     let Ok(Document::Evidence(evidence)) = record.own_document() else { return Err(Problem::Missing) };
     Ok((record, evidence))

@@ -9,8 +9,8 @@ use comity_core::{RecordId, RecordKind};
 use super::record_page::page_of;
 use crate::language::Language;
 use crate::parts::{Cell, Table, Tone};
+use crate::request_context::RequestContext;
 use crate::texts::texts;
-use crate::visit::Visit;
 
 texts! { pub(super) struct Words {
     evidence: "Evidence", "Preuves";
@@ -36,7 +36,7 @@ const RECORDS_MAX: usize = 1_000;
 
 /// The records of a kind that answer or concern a record or an entry. Only their titles are read.
 pub(super) async fn about(
-    visit: &Visit,
+    visit: &RequestContext,
     about: Option<LinkTarget>,
     kind: RecordKind,
 ) -> Result<Vec<Record>, CallError> {
@@ -52,7 +52,7 @@ pub(super) async fn about(
 
 /// The records on an entry, and on a proposal. The entry's include those on a proposal that was tabled for it.
 pub(super) async fn of_case(
-    visit: &Visit,
+    visit: &RequestContext,
     entry: Option<EntryId>,
     proposal: Option<RecordId>,
     is_tabled: bool,
@@ -87,7 +87,7 @@ pub(super) fn status(language: Language, record: &Record) -> Cell {
 }
 
 /// One row for each record. One that was withdrawn or recalled has its number instead of its title.
-pub(super) fn table(visit: &Visit, caption: &str, records: &[Record]) -> Table {
+pub(super) fn table(visit: &RequestContext, caption: &str, records: &[Record]) -> Table {
     let (language, words) = (visit.language, Words::of(visit.language));
     let row = |record: &Record| {
         let title =

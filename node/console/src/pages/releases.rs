@@ -11,8 +11,8 @@ use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
 use crate::parts::{Cell, Table};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::texts;
-use crate::visit::Visit;
 
 pub(super) const PAGES: &[Page] = &[
     Page {
@@ -37,7 +37,7 @@ texts! { struct Words {
     others: "Partners’ records", "Documents des partenaires";
 } }
 
-async fn list(visit: &Visit) -> Result<PageContent, Problem> {
+async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let (common, facts) = (record_page::Words::of(language), show::Words::of(language));
     let releases = Releases::get(visit, |_| true).await?;

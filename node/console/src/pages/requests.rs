@@ -18,8 +18,8 @@ use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
 use crate::parts::{Cell, Listing, Table};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::fill;
-use crate::visit::Visit;
 
 pub(super) const PAGES: &[Page] = &[
     Page {
@@ -52,7 +52,7 @@ struct List {
     requests: Listing,
 }
 
-async fn list(visit: &Visit) -> Result<PageContent, Problem> {
+async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let requests = DelistingRequest::all(visit.node()).await?;
     let names = Names::get(visit, &requests).await?;

@@ -12,8 +12,8 @@ use crate::marking::HighestMarking;
 use crate::page::{Done, Page, PageContent};
 use crate::parts::{Cell, Choice, CompleteForm, Confirm, Fact, FormPage, Item};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 use crate::{erasure_residue, signatures};
 
 pub(super) const PAGES: &[Page] = &[Page {
@@ -87,7 +87,7 @@ struct Review {
 
 impl Shown {
     /// The reasons of the review that an approval requests. `None` if it is no review.
-    pub(super) async fn of_approval(visit: &Visit, approval: &Approval) -> Result<Option<Self>, Problem> {
+    pub(super) async fn of_approval(visit: &RequestContext, approval: &Approval) -> Result<Option<Self>, Problem> {
         if approval.kind != Some(ApprovalKind::Review) {
             return Ok(None);
         }
@@ -95,7 +95,7 @@ impl Shown {
         Ok(Some(Self::new(visit, found.as_slice(), false)))
     }
 
-    pub(super) fn new(visit: &Visit, reviews: &[ReviewReasons], is_history: bool) -> Self {
+    pub(super) fn new(visit: &RequestContext, reviews: &[ReviewReasons], is_history: bool) -> Self {
         let marking = HighestMarking::of(reviews.iter().map(|review| review.banner.as_str()));
         let reviews = reviews.iter().rev().map(|review| Review::new(visit, review, is_history)).collect();
         Self { words: Words::of(visit.language), is_history, reviews, marking }
@@ -103,7 +103,7 @@ impl Shown {
 }
 
 impl Review {
-    fn new(visit: &Visit, review: &ReviewReasons, is_history: bool) -> Self {
+    fn new(visit: &RequestContext, review: &ReviewReasons, is_history: bool) -> Self {
         let words = Words::of(visit.language);
         let address = format!("/approvals/{}", review.approval);
         let written = Cell::link(visit.language.time(review.write_time), &address);
@@ -139,7 +139,7 @@ fn facts_of(words: &Words, examined: &ExaminedEntry) -> Vec<Fact> {
 }
 
 /// The form's fields. No tier is chosen in advance, because only the author knows what the text gives away.
-pub(super) fn fields(visit: &Visit) -> Vec<Item> {
+pub(super) fn fields(visit: &RequestContext) -> Vec<Item> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let tiers = Tier::ALL.map(|tier| Choice::new(tier.as_str(), language.term("tier", tier.as_str())));
     vec![
@@ -149,7 +149,7 @@ pub(super) fn fields(visit: &Visit) -> Vec<Item> {
 }
 
 /// Reads the [`fields`].
-pub(super) fn typed(visit: &Visit) -> Result<NewReviewReasons, Problem> {
+pub(super) fn typed(visit: &RequestContext) -> Result<NewReviewReasons, Problem> {
     let words = Words::of(visit.language);
     if visit.typed(TEXT).is_empty() {
         return Err(Problem::field(TEXT, words.write));
@@ -158,7 +158,7 @@ pub(super) fn typed(visit: &Visit) -> Result<NewReviewReasons, Problem> {
     Ok(NewReviewReasons { text: visit.typed(TEXT).to_owned(), tier, compartments: Vec::new() })
 }
 
-async fn show_erasure(visit: &Visit) -> Result<PageContent, Problem> {
+async fn show_erasure(visit: &RequestContext) -> Result<PageContent, Problem> {
     if visit.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
@@ -174,7 +174,7 @@ async fn show_erasure(visit: &Visit) -> Result<PageContent, Problem> {
     PageContent::new(words.erase, HighestMarking::of([reasons.banner.as_str()]), &page)?.with_undecided(visit, id).await
 }
 
-async fn send_erasure(visit: &Visit) -> Result<Done, Problem> {
+async fn send_erasure(visit: &RequestContext) -> Result<Done, Problem> {
     let id: ApprovalId = visit.parsed_id("id")?;
     let approval = ReviewReasons::erase(visit.node(), &id, visit.typed("reason").to_owned()).await?;
     Box::pin(signatures::deferred(visit, format!("/approvals/{}", approval.id), approval, |_| false)).await

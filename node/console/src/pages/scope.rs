@@ -15,8 +15,8 @@ use crate::page::{Done, Page, PageContent};
 use crate::pages::list_work::{SCOPE_PATH, Sections, neighbours};
 use crate::parts::{Cell, Choice, Choices, CompleteForm, Confirm, Item, Table};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     intro: "Tick the sanctions programmes that concern the coalition. Each of their subjects that the agreed list \
@@ -78,7 +78,7 @@ struct Show {
     ask: CompleteForm,
 }
 
-async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words, node) = (visit.language, Words::of(visit.language), visit.node());
     // INVARIANT: the version is read first, so a form that lacks the tick of a newer rule is refused.
     let ((scope, version), programmes) = (ScopeVersion::to_change(node).await?, ScopeVersion::programmes(node).await?);
@@ -107,7 +107,7 @@ async fn show(visit: &Visit) -> Result<PageContent, Problem> {
 }
 
 /// The programmes, in one group for each authority.
-fn ticks(visit: &Visit, scope: &Scope, programmes: &[(Programme, u64)]) -> Vec<Item> {
+fn ticks(visit: &RequestContext, scope: &Scope, programmes: &[(Programme, u64)]) -> Vec<Item> {
     let included = BTreeMap::from_iter(scope.whole_programmes().map(|(it, why)| (Scope::programme_key(it), why)));
     let mut groups = BTreeMap::<&str, Vec<Choice>>::new();
     for (programme, subjects) in programmes {
@@ -145,7 +145,7 @@ fn other_rules(language: Language, scope: &Scope, preview: &Preview) -> Table {
     Table::new(language, words.by_command, &[words.rule, words.subjects, words.why], rows.collect())
 }
 
-async fn send(visit: &Visit) -> Result<Done, Problem> {
+async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let (words, node) = (Words::of(visit.language), visit.node());
     let ticked: Result<Vec<Programme>, _> = visit.typed.all(PROGRAMMES).map(serde_json::from_str).collect();
     let (ticked, replaces) = ticked.ok().zip(visit.typed("replaces").parse().ok()).ok_or(Problem::OldForm)?;

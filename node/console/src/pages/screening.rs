@@ -14,8 +14,8 @@ use crate::marking::HighestMarking;
 use crate::page::{Done, Page, PageContent};
 use crate::parts::{Choice, Form, Item, Table};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 pub(super) const PAGES: &[Page] = &[Page {
     path: "/screening",
@@ -61,7 +61,7 @@ impl ScreeningPage {
     }
 }
 
-fn form(visit: &Visit) -> ScreeningPage {
+fn form(visit: &RequestContext) -> ScreeningPage {
     let (language, words) = (visit.language, Words::of(visit.language));
     let kinds = [SubjectKind::Person, SubjectKind::Organization, SubjectKind::Vessel, SubjectKind::Aircraft];
     let kinds = kinds.map(|kind| Choice::new(kind.as_str(), language.term("kind", kind.as_str())));
@@ -86,7 +86,7 @@ fn form(visit: &Visit) -> ScreeningPage {
     }
 }
 
-async fn send(visit: &Visit) -> Result<Done, Problem> {
+async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let (language, name) = (visit.language, visit.typed("name"));
     let born = Some(visit.typed("birth_date")).filter(|text| !text.is_empty());
     let born = born.map(|text| language.read_dates(&plain_digits(text)));

@@ -22,8 +22,8 @@ use crate::marking::HighestMarking;
 use crate::page::{Done, Page, PageContent};
 use crate::parts::{Cell, Search, Table};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 pub(super) const PAGES: &[Page] = &[Page {
     path: PATH,
@@ -94,7 +94,7 @@ struct Explanation {
 }
 
 fn show(
-    visit: &Visit,
+    visit: &RequestContext,
     typed: &str,
     entries: &[Entry],
     work: Option<&PersonalDataHits>,
@@ -137,7 +137,7 @@ fn row(language: Language, found: &PersonalDataHit) -> Vec<Cell> {
     ]
 }
 
-async fn send(visit: &Visit) -> Result<Done, Problem> {
+async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let typed = visit.typed(FIELD);
     let id = as_id(typed);
     let found = if let Ok(record) = id.parse() {
@@ -156,7 +156,7 @@ async fn send(visit: &Visit) -> Result<Done, Problem> {
 }
 
 /// For a name, or the number of an entry or a ballot.
-async fn search(visit: &Visit, typed: &str, id: &str) -> Result<Done, Problem> {
+async fn search(visit: &RequestContext, typed: &str, id: &str) -> Result<Done, Problem> {
     let mut entries = Vec::new();
     if visit.node().row().voting {
         (entries, _) = entry_search::page(visit, typed, true, entry_search::CHOICES_MAX, "").await?;
@@ -186,12 +186,12 @@ fn is_approval(id: &str) -> bool {
     id.strip_prefix("A-").is_some_and(|rest| rest.len() == APPROVAL_DIGITS && !rest.contains(['-', 'I', 'L', 'O', 'U']))
 }
 
-fn can_read_records(visit: &Visit) -> bool {
+fn can_read_records(visit: &RequestContext) -> bool {
     matches!(visit.person.role, Role::Operator | Role::Approver)
 }
 
 /// The page of a record answers alike for one that is hidden and one that does not exist.
-async fn of_record(visit: &Visit, id: RecordId) -> Result<Option<String>, Problem> {
+async fn of_record(visit: &RequestContext, id: RecordId) -> Result<Option<String>, Problem> {
     if !can_read_records(visit) {
         let question = address("/audit/record", [("record", id.to_string().as_str())]);
         return Ok((visit.person.role == Role::Auditor).then_some(question));
@@ -225,7 +225,7 @@ fn of_listed_name(typed: &str, found: &[Entry]) -> Option<String> {
     is_listed.then(|| address("/list", [("all", "yes"), (Search::NAME, typed)]))
 }
 
-async fn of_ballot(visit: &Visit, digits: &str) -> Result<Option<String>, Problem> {
+async fn of_ballot(visit: &RequestContext, digits: &str) -> Result<Option<String>, Problem> {
     let is_id = digits.len() >= BALLOT_DIGITS_MIN && digits.bytes().all(|digit| digit.is_ascii_hexdigit());
     if !is_id || !can_read_records(visit) {
         return Ok(None);

@@ -17,8 +17,8 @@ use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
 use crate::parts::{Cell, Fact, Listing, Table};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::texts;
-use crate::visit::Visit;
 
 const APPLY: &Rpc = Rpc::named("PolicyService/ApplyPeople");
 
@@ -81,7 +81,7 @@ struct List {
     last_change: Vec<Fact>,
 }
 
-async fn list(visit: &Visit) -> Result<PageContent, Problem> {
+async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let StaffTable { people, applied } = StaffTable::get(visit).await?;
     let may_change = visit.person.role == Role::Policy;

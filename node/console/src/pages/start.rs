@@ -14,8 +14,8 @@ use crate::node_warning;
 use crate::page::{Page, PageContent};
 use crate::parts::{Cell, Table};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 pub(super) const PAGES: &[Page] = &[Page {
     path: "/",
@@ -52,7 +52,7 @@ struct Start {
     warnings: Vec<String>,
 }
 
-async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let (status, news, asked, found) = join4(
         NodeStatus::get(visit.node()),

@@ -17,9 +17,9 @@ use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
 use crate::parts::{Cell, CompleteForm, Item, NextPage, Table};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
 use crate::time_zone;
-use crate::visit::Visit;
 
 pub(super) const PAGES: &[Page] = &[Page {
     path: "/tasks",
@@ -84,7 +84,7 @@ pub(super) struct TaskTable {
 
 impl TaskTable {
     /// `in_form`, a task that can be ticked off has a checkbox; otherwise it has a button that leads to that form.
-    pub(super) async fn of(visit: &Visit, found: Result<&Tasks, &Problem>, in_form: bool) -> Self {
+    pub(super) async fn of(visit: &RequestContext, found: Result<&Tasks, &Problem>, in_form: bool) -> Self {
         let (language, words) = (visit.language, Words::of(visit.language));
         let known = found.ok();
         let tasks = known.map_or(&[][..], |known| &known.tasks);
@@ -133,7 +133,7 @@ fn is_on_ballot(task: &Task) -> bool {
 }
 
 /// The first page of the tasks that a filter selects.
-pub(super) async fn read(visit: &Visit, filter: &TaskFilter) -> Result<Tasks, Problem> {
+pub(super) async fn read(visit: &RequestContext, filter: &TaskFilter) -> Result<Tasks, Problem> {
     Ok(Tasks::list(visit.node(), filter, PAGE_SIZE, "").await?)
 }
 
@@ -192,7 +192,7 @@ struct List {
 }
 
 /// Shows the person's tasks, or with the parameter `kind` the items that one task stands for.
-async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let words = Words::of(visit.language);
     let (kind, about) = (visit.asked("kind"), Some(visit.asked("about")).filter(|id| !id.is_empty()));
     let can_tick = Tick::ALL.iter().any(|tick| tick.task_word() == kind);

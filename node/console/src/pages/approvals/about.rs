@@ -7,9 +7,9 @@ use comity_core::{RecordId, RecordKind};
 use super::outcome;
 use super::status::state;
 use crate::parts::{Cell, Fact};
+use crate::request_context::RequestContext;
 use crate::texts::texts;
 use crate::time_zone;
-use crate::visit::Visit;
 
 texts! { struct Words {
     until: "Decision due by", "Décision attendue avant le";
@@ -32,7 +32,7 @@ texts! { struct Words {
     see_ballot: "See its deadlines, and each state’s position", "Voir ses échéances, et la position de chaque État";
 } }
 
-pub(super) fn about(visit: &Visit, approval: &Approval) -> Vec<Fact> {
+pub(super) fn about(visit: &RequestContext, approval: &Approval) -> Vec<Fact> {
     let language = visit.language;
     let (words, list) = (Words::of(language), super::words::Words::of(language));
     let mut about = vec![

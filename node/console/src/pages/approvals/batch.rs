@@ -17,9 +17,9 @@ use crate::page::PageContent;
 use crate::pages::review_reasons;
 use crate::parts::{Cell, Fact, Item, Listing, Table};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::reviews::Review;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     summary: "Summary", "Résumé";
@@ -59,7 +59,7 @@ struct Summary {
     decision: Decision,
 }
 
-pub(super) async fn show(visit: &Visit, approval: &Approval) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext, approval: &Approval) -> Result<PageContent, Problem> {
     let (language, words, id) = (visit.language, Words::of(visit.language), &approval.id);
     let (items, title) = (BatchItem::without_texts(visit.node(), id).await?, visit.approval(approval).await);
     let can_strike = can_strike(visit, approval);
@@ -127,7 +127,7 @@ pub(super) async fn show(visit: &Visit, approval: &Approval) -> Result<PageConte
 }
 
 /// Items that another approver has submitted meanwhile are no longer struck.
-fn review(visit: &Visit, approval: &Approval, items: &[BatchItem]) -> Review {
+fn review(visit: &RequestContext, approval: &Approval, items: &[BatchItem]) -> Review {
     let waiting: BTreeSet<usize> =
         items.iter().filter(|it| it.state == ItemState::Waiting).map(|it| it.number).collect();
     visit.review(&approval.id, |review| {
@@ -158,7 +158,12 @@ fn struck_table(language: Language, items: &[BatchItem], review: &Review) -> Opt
 }
 
 /// `None` as long as no item was approved.
-fn results(visit: &Visit, approval: &Approval, items: &[BatchItem], measures: &MeasureColumns) -> Option<Listing> {
+fn results(
+    visit: &RequestContext,
+    approval: &Approval,
+    items: &[BatchItem],
+    measures: &MeasureColumns,
+) -> Option<Listing> {
     let (language, words) = (visit.language, Words::of(visit.language));
     if items.iter().all(|item| item.state == ItemState::Waiting) {
         return None;

@@ -7,9 +7,9 @@ use comity_core::approval::ApprovalId;
 use super::endings;
 use crate::batch_signatures;
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::reviews::Review;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     other_strikes: "The items struck out differ from those that this page showed. Nothing was done: read it again below.", "Les éléments écartés ne sont pas ceux que cette page affichait. Rien n’a été exécuté : relisez ci-dessous.";
@@ -17,7 +17,7 @@ texts! { struct Words {
     changed: "Item {} has changed since you read it. Nothing was signed and nothing was done: read it again.", "L’élément {} a changé depuis que vous l’avez lu. Rien n’a été signé ni exécuté : relisez-le.";
 } }
 
-pub(super) async fn approve(visit: &Visit, id: &ApprovalId) -> Result<Approval, Problem> {
+pub(super) async fn approve(visit: &RequestContext, id: &ApprovalId) -> Result<Approval, Problem> {
     let words = Words::of(visit.language);
     let approval = Approval::get(visit.node(), id).await?;
     let is_own = approval.decided_by.as_ref().is_some_and(|person| person.is_same_person(visit.node().caller()));
@@ -49,7 +49,11 @@ pub(super) async fn approve(visit: &Visit, id: &ApprovalId) -> Result<Approval, 
     Ok(Approval::approve_set(visit.node(), id, visit.typed("etag"), &review.struck, &signatures).await?)
 }
 
-async fn signatures(visit: &Visit, approval: &Approval, review: &Review) -> Result<Vec<ItemSignature>, Problem> {
+async fn signatures(
+    visit: &RequestContext,
+    approval: &Approval,
+    review: &Review,
+) -> Result<Vec<ItemSignature>, Problem> {
     // The node refuses a set that has ended, or that is not the one that was shown.
     if approval.signatures_needed == 0
         || approval.state != ApprovalState::Pending

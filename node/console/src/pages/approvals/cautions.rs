@@ -15,7 +15,7 @@ use crate::marking::HighestMarking;
 use crate::page::PageContent;
 use crate::parts::Caution;
 use crate::problem::Problem;
-use crate::visit::Visit;
+use crate::request_context::RequestContext;
 
 /// Warnings in words. Those that say the same are under one heading, and no sentence is there twice.
 #[derive(Debug)]
@@ -118,7 +118,7 @@ impl PageContent {
 
 /// The open ballot that keeps a motion on an entry from being tabled, as a caution. `annuls` is about that motion.
 pub(in crate::pages) async fn ballot_in_the_way(
-    visit: &Visit,
+    visit: &RequestContext,
     entry: &EntryId,
     annuls: bool,
 ) -> Result<Option<Caution>, Problem> {

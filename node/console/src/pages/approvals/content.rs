@@ -24,9 +24,9 @@ use crate::language::Language;
 use crate::pages::{partners, staff};
 use crate::parts::{Cell, Change, Fact, Row, Table, Tone, facts_of};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::text_change::TextChange;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { pub(crate) struct Words {
     common: "These words for publication also appear in the assessment or the sources. Check that they give nothing away:", "Ces mots destinés à la publication figurent aussi dans l’évaluation ou les sources. Vérifiez qu’ils ne révèlent rien :";
@@ -100,7 +100,7 @@ pub(super) struct Source<'a> {
 }
 
 impl Content {
-    pub(super) fn new(visit: &Visit, source: &Source<'_>, level: u8) -> Result<Self, Problem> {
+    pub(super) fn new(visit: &RequestContext, source: &Source<'_>, level: u8) -> Result<Self, Problem> {
         let (language, words, details) = (visit.language, Words::of(visit.language), source.details);
         let text = text_to_show(language, source.to_sign, details)?;
         let not_of_policy = details.filter(|details| !widening::is_policy(details));

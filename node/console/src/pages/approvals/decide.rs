@@ -8,9 +8,9 @@ use comity_core::outcome::Outcome;
 use super::{batch_decision, endings};
 use crate::page::Done;
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     choose: "Choose whether to approve or refuse.", "Choisissez d’approuver ou de refuser.";
@@ -34,7 +34,7 @@ texts! { struct Words {
 /// The value of the form that withdraws one's own request.
 pub(super) const WITHDRAW: &str = "take_back";
 
-async fn withdraw(visit: &Visit) -> Result<Done, Problem> {
+async fn withdraw(visit: &RequestContext) -> Result<Done, Problem> {
     let approval = Approval::withdraw(visit.node(), &visit.parsed_id("id")?).await?;
     let words = Words::of(visit.language);
     let text = if approval.late_effect.is_some() { words.stopped } else { words.withdrawn };
@@ -42,7 +42,7 @@ async fn withdraw(visit: &Visit) -> Result<Done, Problem> {
     Ok(Done::new(format!("/approvals/{}", approval.id), message).marked(&approval.banner))
 }
 
-pub(super) async fn decide(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn decide(visit: &RequestContext) -> Result<Done, Problem> {
     let words = Words::of(visit.language);
     let approve = match visit.typed("approve") {
         "yes" => true,
@@ -92,7 +92,7 @@ pub(super) async fn decide(visit: &Visit) -> Result<Done, Problem> {
 }
 
 /// The person's signature, if one is required, over exactly what was shown.
-async fn signature(visit: &Visit, id: &ApprovalId) -> Result<Option<EnvelopeSignature>, Problem> {
+async fn signature(visit: &RequestContext, id: &ApprovalId) -> Result<Option<EnvelopeSignature>, Problem> {
     if visit.node().signing_key().is_none() {
         return Ok(None);
     }

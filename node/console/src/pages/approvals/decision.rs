@@ -10,8 +10,8 @@ use super::{consequence, endings};
 use crate::consequences;
 use crate::language::Language;
 use crate::parts::{Choice, CompleteForm, Confirm};
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     decision: "Your decision", "Votre décision";
@@ -82,7 +82,7 @@ fn effect(language: Language, approval: &Approval, offer: &Offer) -> String {
 }
 
 impl Decision {
-    pub(super) fn new(visit: &Visit, approval: &Approval, title: &str, offer: Offer) -> Self {
+    pub(super) fn new(visit: &RequestContext, approval: &Approval, title: &str, offer: Offer) -> Self {
         let (language, words) = (visit.language, Words::of(visit.language));
         match approval.state {
             ApprovalState::Pending | ApprovalState::Expired if approval.is_by(visit.node().caller()) => {

@@ -3,8 +3,8 @@
 use comity_client::answer::Approval;
 
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::texts;
-use crate::visit::Visit;
 
 /// The hidden field that says how many ballots the approval was shown to end.
 pub(super) const FIELD: &str = "endings";
@@ -19,7 +19,7 @@ pub(super) fn shown(approval: &Approval) -> String {
     if is_answer && !approval.consequences.is_empty() { approval.consequences.endings() } else { String::new() }
 }
 
-pub(super) fn ensure_as_shown(visit: &Visit, approval: &Approval) -> Result<(), Problem> {
+pub(super) fn ensure_as_shown(visit: &RequestContext, approval: &Approval) -> Result<(), Problem> {
     if approval.consequences.ends_more_than(visit.typed(FIELD)) {
         return Err(Problem::field("approve", Words::of(visit.language).changed));
     }

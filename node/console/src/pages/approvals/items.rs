@@ -16,9 +16,9 @@ use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::parts::{Caution, Cell, Form, NextPage};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
 use crate::translations;
-use crate::visit::Visit;
 
 texts! { struct Words {
     position: "Page {} of {}.", "Page {} sur {}.";
@@ -83,7 +83,7 @@ fn target(id: &ApprovalId, button: &str) -> String {
     }
 }
 
-pub(super) fn can_strike(visit: &Visit, approval: &Approval) -> bool {
+pub(super) fn can_strike(visit: &RequestContext, approval: &Approval) -> bool {
     let is_second_person = visit.person.role == Role::Approver && !approval.is_by(visit.node().caller());
     is_second_person && approval.state == ApprovalState::Pending
 }
@@ -93,7 +93,7 @@ pub(super) fn has_ended(approval: &Approval) -> bool {
 }
 
 /// The numbers of all items, in the order in which this person reads them.
-async fn order(visit: &Visit, id: &ApprovalId) -> Result<Vec<usize>, Problem> {
+async fn order(visit: &RequestContext, id: &ApprovalId) -> Result<Vec<usize>, Problem> {
     let known = visit.review(id, |review| review.order.clone());
     if !known.is_empty() {
         return Ok(known);
@@ -102,7 +102,7 @@ async fn order(visit: &Visit, id: &ApprovalId) -> Result<Vec<usize>, Problem> {
 }
 
 /// The order stays that of the first reading.
-pub(super) fn keep_order(visit: &Visit, id: &ApprovalId, all: &[BatchItem]) -> Vec<usize> {
+pub(super) fn keep_order(visit: &RequestContext, id: &ApprovalId, all: &[BatchItem]) -> Vec<usize> {
     visit.review(id, |review| {
         if review.order.is_empty() {
             review.order = all.iter().map(|item| item.number).collect();
@@ -111,7 +111,7 @@ pub(super) fn keep_order(visit: &Visit, id: &ApprovalId, all: &[BatchItem]) -> V
     })
 }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (words, id) = (Words::of(visit.language), &visit.parsed_id::<ApprovalId>("id")?);
     // The page's own call comes first, so that the node refuses the roles that may not read items.
     let order = order(visit, id).await?;
@@ -164,7 +164,12 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     PageContent::new(visit.approval(&approval).await, marking, &content)
 }
 
-fn text(visit: &Visit, approval: &Approval, item: &BatchItem, struck: &BTreeSet<usize>) -> Result<ItemText, Problem> {
+fn text(
+    visit: &RequestContext,
+    approval: &Approval,
+    item: &BatchItem,
+    struck: &BTreeSet<usize>,
+) -> Result<ItemText, Problem> {
     let (language, to_sign) = (visit.language, item.to_sign(visit.node())?);
     let source = Source {
         details: item.details.as_ref(),
@@ -201,12 +206,12 @@ fn entry_of(details: &Details) -> Option<EntryId> {
     details.action.about().entry.or_else(|| details.motion.as_ref()?.entry().cloned())
 }
 
-fn typed(visit: &Visit, name: &str) -> BTreeSet<usize> {
+fn typed(visit: &RequestContext, name: &str) -> BTreeSet<usize> {
     visit.typed.all(name).filter_map(|number| number.parse().ok()).collect()
 }
 
 /// Keeps the ticks of one page, and opens another. The node learns them only with the decision.
-pub(super) async fn strike(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn strike(visit: &RequestContext) -> Result<Done, Problem> {
     let id: ApprovalId = visit.parsed_id("id")?;
     // A review is only kept with its order.
     order(visit, &id).await?;

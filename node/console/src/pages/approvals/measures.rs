@@ -8,8 +8,8 @@ use comity_core::subject::Slug;
 
 use crate::parts::Cell;
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     act: "Legal act", "Acte juridique";
@@ -28,7 +28,7 @@ pub(super) struct MeasureColumns {
 }
 
 impl MeasureColumns {
-    pub(super) async fn of(visit: &Visit, approval: &Approval) -> Result<Self, Problem> {
+    pub(super) async fn of(visit: &RequestContext, approval: &Approval) -> Result<Self, Problem> {
         let (language, words) = (visit.language, Words::of(visit.language));
         let Some(Action::Set(set)) = approval.details.as_ref().map(|it| &it.action) else { return Ok(Self::default()) };
         // The item that ends a measure has only its id.

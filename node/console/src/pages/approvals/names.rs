@@ -6,8 +6,8 @@ use comity_core::approval::ApprovalId;
 use super::measures::MeasureColumns;
 use super::{cautions, item_words, items};
 use crate::parts::{Cell, Table, Tone};
+use crate::request_context::RequestContext;
 use crate::texts::texts;
-use crate::visit::Visit;
 
 texts! { struct Words {
     caption: "All items, starting with those that need attention", "Tous les éléments, d’abord ceux qui demandent votre attention";
@@ -19,7 +19,7 @@ texts! { struct Words {
 
 /// Each name leads to its text. `order` is that of the pages of texts.
 pub(super) fn table(
-    visit: &Visit,
+    visit: &RequestContext,
     id: &ApprovalId,
     all: &[BatchItem],
     order: &[usize],

@@ -9,8 +9,8 @@ use crate::marking::HighestMarking;
 use crate::pages::related;
 use crate::parts::{Cell, Fact};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     title: "What partners had written", "Ce que les partenaires avaient écrit";
@@ -27,7 +27,7 @@ const SHOWN_MAX: usize = 10;
 /// The messages that the recipients of a reply had sent before it was requested: their heading, their texts and their
 /// marking. `None` for any other approval.
 pub(super) async fn answered(
-    visit: &Visit,
+    visit: &RequestContext,
     approval: &Approval,
 ) -> Result<Option<(String, Vec<Fact>, HighestMarking)>, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));

@@ -9,8 +9,8 @@ use crate::language::Language;
 use crate::pages::record_page::{address_of, name_of};
 use crate::parts::{Cell, Fact};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     dossiers: "Authorities that you must inform yourselves: it is in a dossier for them", "Autorités à informer vous-mêmes : il figure dans un dossier qui leur est destiné";
@@ -41,7 +41,7 @@ pub(super) fn heading(language: Language, details: Option<&Details>) -> &'static
 }
 
 /// The records that are taken back from a partner, by their titles.
-pub(super) async fn taken_back(visit: &Visit, take_back: &TakeBack) -> Result<Vec<Fact>, Problem> {
+pub(super) async fn taken_back(visit: &RequestContext, take_back: &TakeBack) -> Result<Vec<Fact>, Problem> {
     let words = Words::of(visit.language);
     let named = Vec::from_iter(take_back.records.iter().copied().take(TakeBack::CHOSEN_MAX));
     let titles = Titles::get(visit.node(), named.iter().copied()).await?;

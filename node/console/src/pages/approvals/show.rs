@@ -17,10 +17,10 @@ use crate::page::PageContent;
 use crate::pages::{requests, review_reasons};
 use crate::parts::{Cell, Fact, Item, NextPage, Table};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::side_by_side::SideBySide;
 use crate::texts::{fill, texts};
 use crate::translations;
-use crate::visit::Visit;
 
 texts! { struct Words {
     decide_below: "Read the request, then decide at the bottom of this page", "Lisez la demande, puis prononcez-vous au bas de cette page";
@@ -51,7 +51,7 @@ struct One {
     decision: Decision,
 }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let language = visit.language;
     let number = visit.asked(NextPage::TOKEN).parse().unwrap_or(1).max(1);
     let approval = Approval::get_page(visit.node(), &visit.parsed_id("id")?, number).await?;

@@ -15,8 +15,8 @@ use crate::pages::record_page::name_of;
 use crate::parts::{Cell, Change, Listing, Row, Table, Tone};
 use crate::permission::Access;
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { pub(super) struct Words {
     widens: "What this policy widens", "Ce que cette politique élargit";
@@ -78,7 +78,7 @@ pub(super) const fn is_policy(details: &Details) -> bool {
 
 impl Widening {
     /// `None` for any other action.
-    pub(super) async fn of(visit: &Visit, approval: &Approval) -> Result<Option<Self>, Problem> {
+    pub(super) async fn of(visit: &RequestContext, approval: &Approval) -> Result<Option<Self>, Problem> {
         let (language, words) = (visit.language, Words::of(visit.language));
         let Some(details) = &approval.details else { return Ok(None) };
         // A policy for several partners comes with the old text only if they all have the same.

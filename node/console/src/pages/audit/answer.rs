@@ -18,8 +18,8 @@ use crate::marking::HighestMarking;
 use crate::page::PageContent;
 use crate::parts::{Cell, Form, Item, Listing, Table};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 /// The most records whose titles one answer reads.
 const TITLES_MAX: usize = 2_000;
@@ -71,7 +71,7 @@ struct Answer {
     notes: Vec<String>,
 }
 
-pub(super) async fn show(visit: &Visit, kind: Kind) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext, kind: Kind) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let fields = question::fields(visit, kind).await?;
     let button = if kind == Kind::Report { words.report } else { words.ask };
@@ -131,7 +131,7 @@ pub(super) async fn show(visit: &Visit, kind: Kind) -> Result<PageContent, Probl
 }
 
 /// The partner, person or record that a question is about. Empty for the others.
-fn about(visit: &Visit, Question { filter, .. }: &Question) -> String {
+fn about(visit: &RequestContext, Question { filter, .. }: &Question) -> String {
     let partner = filter.member.map(|member| visit.language.member(member.as_str()).to_owned());
     let person = || filter.who.as_ref().map(|who| visit.colleague(&who.to_string()));
     partner.or_else(person).or_else(|| filter.resource.clone()).unwrap_or_default()
@@ -139,7 +139,7 @@ fn about(visit: &Visit, Question { filter, .. }: &Question) -> String {
 
 /// The table as a file, if that was requested. Its last columns say whom and which period it is about.
 fn saved(
-    visit: &Visit,
+    visit: &RequestContext,
     kind: Kind,
     question: &Question,
     mut table: Table,
@@ -162,7 +162,7 @@ fn saved(
 }
 
 /// The listing of a table, and the items of the rows that it shows.
-fn listed<T: Clone>(visit: &Visit, mut table: Table, items: &[T]) -> (Listing, Vec<T>) {
+fn listed<T: Clone>(visit: &RequestContext, mut table: Table, items: &[T]) -> (Listing, Vec<T>) {
     // The ticks carry the positions of the rows through the listing, and are never displayed.
     for (position, row) in table.rows.iter_mut().enumerate() {
         if let Some(cell) = row.first_mut() {
@@ -177,7 +177,7 @@ fn listed<T: Clone>(visit: &Visit, mut table: Table, items: &[T]) -> (Listing, V
 
 /// All rows, in the order of their first access, so that later accesses do not move them. Also what was not searched,
 /// and the number of accesses that are left out.
-async fn find(visit: &Visit, question: &Question) -> Result<(Vec<(Touch, Seen)>, Unsearched, u64), Problem> {
+async fn find(visit: &RequestContext, question: &Question) -> Result<(Vec<(Touch, Seen)>, Unsearched, u64), Problem> {
     let mut tally = Tally::default();
     let mut unsearched = Unsearched::default();
     for filter in question.filters() {
@@ -199,7 +199,7 @@ async fn find(visit: &Visit, question: &Question) -> Result<(Vec<(Touch, Seen)>,
 }
 
 /// The titles of the records in these rows, and whether all were asked for.
-async fn titles_of(visit: &Visit, rows: &[(Touch, Seen)]) -> Result<(Titles, bool), Problem> {
+async fn titles_of(visit: &RequestContext, rows: &[(Touch, Seen)]) -> Result<(Titles, bool), Problem> {
     let mut seen = HashSet::new();
     let mut ids: Vec<RecordId> = rows.iter().filter_map(|(touch, _)| touch.resource.parse().ok()).collect();
     ids.retain(|id| seen.insert(*id));

@@ -13,8 +13,8 @@ use super::proof::{Proof, facts};
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Integrity of the access log", "Intégrité du journal des accès";
@@ -48,7 +48,7 @@ struct Page {
     proof: Proof,
 }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let words = Words::of(visit.language);
     let read = |node: Arc<Node>, progress| Box::pin(async move { LogCheck::run(&node, progress).await });
     match progress::result(visit, words.title, &visit.shared.log_checks, read).await? {
@@ -61,7 +61,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     }
 }
 
-pub(super) fn result(visit: &Visit, check: &LogCheck) -> Proof {
+pub(super) fn result(visit: &RequestContext, check: &LogCheck) -> Proof {
     let words = Words::of(visit.language);
     let facts = facts(visit.language, check.cosigned.checkpoint.size, &check.cosigned.attested);
     if let Some(fault) = &check.fault {

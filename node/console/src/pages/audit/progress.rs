@@ -14,8 +14,8 @@ use crate::log_readings::{LogReadings, Progress, State};
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 /// The field with the id of a reading.
 pub(super) const READING: &str = "reading";
@@ -41,7 +41,7 @@ struct Page {
 
 /// The id and the result of the reading that the request names, or else of a new one. Until it has one, the page.
 pub(super) async fn result<T, F>(
-    visit: &Visit,
+    visit: &RequestContext,
     title: &'static str,
     readings: &LogReadings<T>,
     read: impl FnOnce(Arc<Node>, Progress) -> F,

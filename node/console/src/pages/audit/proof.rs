@@ -10,8 +10,8 @@ use super::unverified::not_proven;
 use crate::language::Language;
 use crate::parts::{Cell, Fact};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     proven: "These results have been verified", "Ces résultats ont été vérifiés";
@@ -40,7 +40,7 @@ pub(super) struct Proof {
 }
 
 /// For the log as a whole.
-pub(super) async fn of_log(visit: &Visit) -> Result<Vec<Fact>, Problem> {
+pub(super) async fn of_log(visit: &RequestContext) -> Result<Vec<Fact>, Problem> {
     let cosigned = cosigned_checkpoint(visit.node()).await.map_err(|error| not_proven(visit.language, error))?;
     Ok(facts(visit.language, cosigned.checkpoint.size, &cosigned.attested))
 }
@@ -48,7 +48,7 @@ pub(super) async fn of_log(visit: &Visit) -> Result<Vec<Fact>, Problem> {
 /// For the rows on a page. The first and the last entry of each row are fetched with their proofs, and must match the row. The times of the
 /// row are taken from them.
 pub(super) async fn of_rows(
-    visit: &Visit,
+    visit: &RequestContext,
     question: &Question,
     rows: Vec<&mut (Touch, Seen)>,
 ) -> Result<Proof, Problem> {

@@ -19,10 +19,10 @@ use crate::language::Language;
 use crate::page::Done;
 use crate::parts::{Choice, Item};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::roster;
 use crate::texts::texts;
 use crate::time_zone;
-use crate::visit::Visit;
 
 texts! { struct Words {
     records: "Who has seen a record?", "Qui a vu un document ?";
@@ -114,7 +114,7 @@ impl Kind {
 }
 
 /// The fields of the form, with the values of the last question.
-pub(super) async fn fields(visit: &Visit, kind: Kind) -> Result<Vec<Item>, Problem> {
+pub(super) async fn fields(visit: &RequestContext, kind: Kind) -> Result<Vec<Item>, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let text =
         |name: &str, label: &str, hint: &str| Item::Field(visit.field(name, label).hint(hint).value(visit.asked(name)));
@@ -159,12 +159,12 @@ pub(super) struct Question {
 
 impl Question {
     /// `None` if no question was asked yet.
-    pub(super) fn asked(visit: &Visit, kind: Kind) -> Result<Option<Self>, Problem> {
+    pub(super) fn asked(visit: &RequestContext, kind: Kind) -> Result<Option<Self>, Problem> {
         let is_asked = !visit.query.is_empty() && kind != Kind::Report;
         is_asked.then(|| Self::read(visit, kind, &visit.query)).transpose()
     }
 
-    fn read(visit: &Visit, kind: Kind, fields: &Fields) -> Result<Self, Problem> {
+    fn read(visit: &RequestContext, kind: Kind, fields: &Fields) -> Result<Self, Problem> {
         let words = Words::of(visit.language);
         let mut filter = AccessFilter::default();
         match kind {
@@ -201,7 +201,7 @@ impl Question {
     }
 
     /// Adds the ballots of the record that the question is about.
-    pub(super) async fn follow_ballots(&mut self, visit: &Visit) -> Result<(), Problem> {
+    pub(super) async fn follow_ballots(&mut self, visit: &RequestContext) -> Result<(), Problem> {
         if let Some(id) = self.filter.resource.as_ref().filter(|id| *id != PINS) {
             let watched = Watched::get(visit.node(), id).await.map_err(|error| match error.reason() {
                 Some(Reason::RecipientHoldsNoList) => Problem::field("record", Words::of(visit.language).no_list),
@@ -281,7 +281,7 @@ pub(super) fn whole_id(typed: &str) -> Option<String> {
 }
 
 /// Checks the form and opens the page with the answer. Its address can be saved.
-pub(super) async fn send(visit: &Visit, kind: Kind) -> Result<Done, Problem> {
+pub(super) async fn send(visit: &RequestContext, kind: Kind) -> Result<Done, Problem> {
     Question::read(visit, kind, &visit.typed)?;
     let names = kind.names().iter().copied().chain(["since", "until"]);
     Ok(Done::go_on(address(kind.path(), names.map(|name| (name, visit.typed(name))))))

@@ -17,8 +17,8 @@ use crate::marking::HighestMarking;
 use crate::page::PageContent;
 use crate::parts::{Cell, Form, Item, Listing, Table};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 /// The most records on the page.
 const SHOWN_MAX: usize = 2_000;
@@ -56,7 +56,7 @@ struct Page {
 /// How often a record was opened, and when it was last accessed in any way.
 type Accessed = HashMap<RecordId, (u64, Timestamp)>;
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let chosen = Question::asked(visit, Kind::Records)?.filter(|_| visit.query.raw("since").is_some());
     let (caption, filter) = match chosen {

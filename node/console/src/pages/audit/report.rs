@@ -21,9 +21,9 @@ use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::parts::{CompleteForm, Confirm, Fact, Item, Table};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
 use crate::time_zone;
-use crate::visit::Visit;
 
 /// The hidden field with what is signed off.
 const REVIEW: &str = "review";
@@ -122,7 +122,7 @@ struct Week {
     to: String,
 }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let Period { since, until } = Period::read(language, &visit.query)?;
     let [since, until] = [since, until].map(|at| at.map(Timestamp::from_jiff));
@@ -173,7 +173,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         .caption(capitalised(&caption)))
 }
 
-pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let review: Review = serde_json::from_str(visit.typed(REVIEW)).map_err(|_| Problem::OldForm)?;
     if digest(visit.typed(FINDINGS).as_bytes()) != visit.typed(IN_FILE) {
         return Ok(Done::show(show(visit).await?.cautions([Words::of(visit.language).not_yet])));
@@ -187,7 +187,7 @@ fn digest(bytes: &[u8]) -> String {
     canonical::Hex32(comity_core::sha256(bytes)).to_string()
 }
 
-fn facts(visit: &Visit, report: &Report) -> Vec<Fact> {
+fn facts(visit: &RequestContext, report: &Report) -> Vec<Fact> {
     let (words, time) = (Words::of(visit.language), |at: Timestamp| visit.language.time(Some(at.to_jiff())));
     let since = report.since.map_or_else(|| words.oldest.to_owned(), time);
     let previous = report.previous.as_ref().map_or_else(
@@ -200,7 +200,7 @@ fn facts(visit: &Visit, report: &Report) -> Vec<Fact> {
     ]
 }
 
-fn notes(visit: &Visit, report: &Report) -> Vec<String> {
+fn notes(visit: &RequestContext, report: &Report) -> Vec<String> {
     let (words, found) = (Words::of(visit.language), &report.anomalies);
     let archived = report.unread_archives.map(|it| {
         fill(words.archived, &[&it.before_leaf.to_string(), &visit.language.time(it.before.map(Timestamp::to_jiff))])
@@ -212,7 +212,7 @@ fn notes(visit: &Visit, report: &Report) -> Vec<String> {
     [archived, history, late, ahead, too_many].into_iter().flatten().collect()
 }
 
-fn weeks(visit: &Visit, report: &Report) -> Vec<Week> {
+fn weeks(visit: &RequestContext, report: &Report) -> Vec<Week> {
     let weeks = report.weeks();
     let most = weeks.iter().map(|(_, week)| week.count).max().unwrap_or(1).max(1);
     let bars = weeks.iter().map(|(monday, week)| Week {

@@ -8,15 +8,15 @@ use comity_core::reason::Reason;
 use super::read::read;
 use crate::page::Done;
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::texts;
-use crate::visit::Visit;
 
 texts! { struct Words {
     done: "Your ministry has acknowledged it. All states can see this.", "Votre ministère en a accusé réception. Tous les États en sont informés.";
 } }
 
-pub(super) async fn acknowledge(visit: &Visit, id: BallotId) -> Result<Done, Problem> {
+pub(super) async fn acknowledge(visit: &RequestContext, id: BallotId) -> Result<Done, Problem> {
     if let Err(error) = Ballot::acknowledge(visit.node(), id).await {
         // Only the node knows whether the person must sign.
         if error.reason() != Some(Reason::SignatureMissing) {

@@ -13,9 +13,9 @@ use crate::language::Language;
 use crate::page::Done;
 use crate::parts::{Choice, CompleteForm, Confirm};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Answer on behalf {}", "Répondre au nom {}";
@@ -60,7 +60,7 @@ pub(super) struct AnswerForm {
 }
 
 /// The form with the answers that are possible for this person. The node decides whether an answer is accepted.
-pub(super) fn offer(visit: &Visit, ballot: &Ballot) -> Option<AnswerForm> {
+pub(super) fn offer(visit: &RequestContext, ballot: &Ballot) -> Option<AnswerForm> {
     let (language, words, own) = (visit.language, Words::of(visit.language), visit.person.member);
     if !ballot.is_open() || visit.person.role != Role::Operator {
         return None;
@@ -149,7 +149,7 @@ fn answers(language: Language, ballot: &Ballot, own: MemberId) -> Vec<(BallotAns
     answers
 }
 
-pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let words = Words::of(visit.language);
     let ballot: BallotId = visit.parsed_id("id")?;
     let (chosen, reason) = (visit.typed("choice"), visit.typed("reason").to_owned());

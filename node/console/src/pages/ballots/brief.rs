@@ -22,10 +22,10 @@ use crate::page::PageContent;
 use crate::pages::approvals::cautions::cautions;
 use crate::parts::{Cell, Choice, Fact};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::text_change::{self, TextChange};
 use crate::texts::{fill, texts};
 use crate::translations;
-use crate::visit::Visit;
 
 texts! { struct Words {
     print: "Print this page with your browser (Ctrl+P).", "Imprimez cette page avec votre navigateur (Ctrl+P).";
@@ -95,7 +95,7 @@ struct AgendaItem {
 /// The present texts of entries.
 type Texts = HashMap<EntryId, ConsolidatedText>;
 
-pub(super) async fn brief(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn brief(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let (mut ballot, tabled) = read(visit).await?;
     let marking = names::from_proposals(visit, std::slice::from_mut(&mut ballot)).await?;
@@ -154,7 +154,7 @@ pub(super) async fn brief(visit: &Visit) -> Result<PageContent, Problem> {
         .breadcrumbs(breadcrumbs))
 }
 
-pub(super) async fn agenda(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn agenda(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let filter = BallotFilter { open_only: true, ..BallotFilter::default() };
     let (mut ballots, has_more) = Ballot::list_with_texts(visit.node(), &filter, AGENDA_MAX).await?;
@@ -201,7 +201,7 @@ fn as_of(language: Language) -> String {
     fill(Words::of(language).as_of, &[&language.time(Some(jiff::Timestamp::now()))])
 }
 
-async fn texts_of(visit: &Visit, tabled: &[Tabled]) -> Result<Texts, Problem> {
+async fn texts_of(visit: &RequestContext, tabled: &[Tabled]) -> Result<Texts, Problem> {
     let ids = Vec::from_iter(tabled.iter().flat_map(|it| it.motion().entries()).cloned());
     let entries = Entry::with_texts(visit.node(), &ids).await?;
     Ok(entries.into_iter().filter_map(|entry| Some((entry.id.clone(), entry.text().ok()?))).collect())
@@ -256,7 +256,7 @@ fn of_subject(language: Language, ballot: &Ballot, tabled: &Tabled, texts: &Text
 }
 
 /// The tabled statement of case in the reader's language, with its label, if it was written in another.
-async fn translation<'a>(visit: &Visit, tabled: &'a Tabled) -> Result<Option<(String, &'a str)>, Problem> {
+async fn translation<'a>(visit: &RequestContext, tabled: &'a Tabled) -> Result<Option<(String, &'a str)>, Problem> {
     let TabledText::Subject(part) = tabled.text() else { return Ok(None) };
     let is_readers = |tag: &Slug| tag.as_str().split('-').next() == Some(visit.language.code());
     let found = part.translations.iter().find(|translation| is_readers(&translation.language));
@@ -274,7 +274,7 @@ fn why(language: Language, tabled: &Tabled) -> &str {
     }
 }
 
-fn deadline(visit: &Visit, ballot: &Ballot) -> String {
+fn deadline(visit: &RequestContext, ballot: &Ballot) -> String {
     match unmet_deadline(visit, ballot) {
         Some(due) => visit.language.end(Some(due)),
         None => Words::of(visit.language).no_deadline.to_owned(),
@@ -282,7 +282,7 @@ fn deadline(visit: &Visit, ballot: &Ballot) -> String {
 }
 
 /// The deadline for acknowledging is none for a state that has done so.
-fn unmet_deadline(visit: &Visit, ballot: &Ballot) -> Option<jiff::Timestamp> {
+fn unmet_deadline(visit: &RequestContext, ballot: &Ballot) -> Option<jiff::Timestamp> {
     match &ballot.silence {
         Some(silence) if !position::is_unanswered(visit, ballot) => {
             silence.active_holds().filter_map(|hold| hold.until).min().or(silence.complete_time)
@@ -326,7 +326,7 @@ fn reasons(language: Language, ballot: &Ballot) -> Vec<String> {
 }
 
 /// Only an answer that closes the ballot comes with its consequences, as far as the page has not `told` them.
-fn answers(visit: &Visit, ballot: &Ballot, told: &Consequences) -> Vec<Choice> {
+fn answers(visit: &RequestContext, ballot: &Ballot, told: &Consequences) -> Vec<Choice> {
     if !ballot.is_open() {
         return Vec::new();
     }

@@ -4,11 +4,11 @@ use comity_client::answer::{Ballot, Titles};
 
 use crate::marking::HighestMarking;
 use crate::problem::Problem;
-use crate::visit::Visit;
+use crate::request_context::RequestContext;
 
 /// Gives each such ballot the title of its proposal, if the reader still holds that. Returns the marking of the
 /// names of all ballots.
-pub(super) async fn from_proposals(visit: &Visit, ballots: &mut [Ballot]) -> Result<HighestMarking, Problem> {
+pub(super) async fn from_proposals(visit: &RequestContext, ballots: &mut [Ballot]) -> Result<HighestMarking, Problem> {
     let ids: Vec<_> = ballots.iter().filter_map(Ballot::proposal_with_name).collect();
     let titles = Titles::get(visit.node(), ids).await?;
     for ballot in &mut *ballots {

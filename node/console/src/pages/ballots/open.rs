@@ -4,13 +4,13 @@ use comity_client::answer::{Ballot, BallotFilter};
 use comity_core::tabled_together::tabled_together;
 
 use crate::problem::Problem;
-use crate::visit::Visit;
+use crate::request_context::RequestContext;
 
 /// How many open ballots are read: those of several full sets.
 const OPEN_MAX: usize = 5_000;
 
 /// The open ballots, those with the earliest deadlines first, and whether there are more.
-pub(crate) async fn open_ballots(visit: &Visit, name: &str) -> Result<(Vec<Ballot>, bool), Problem> {
+pub(crate) async fn open_ballots(visit: &RequestContext, name: &str) -> Result<(Vec<Ballot>, bool), Problem> {
     let filter = BallotFilter { open_only: true, name: name.to_owned(), ..BallotFilter::default() };
     let (mut ballots, more) = Ballot::list(visit.node(), &filter, OPEN_MAX).await?;
     ballots.sort_by_key(|ballot| (ballot.due_time.is_none(), ballot.due_time));

@@ -6,8 +6,8 @@ use comity_core::list::{BallotOutcome, Choice};
 
 use crate::language::Language;
 use crate::parts::{Cell, Tone};
+use crate::request_context::RequestContext;
 use crate::texts::texts;
-use crate::visit::Visit;
 
 texts! { struct Words {
     yes: "Yes", "Oui";
@@ -90,12 +90,12 @@ pub(in crate::pages) fn of_member(language: Language, ballot: &Ballot, member: M
 }
 
 /// The position of this ministry.
-pub(in crate::pages) fn own(visit: &Visit, ballot: &Ballot) -> Cell {
+pub(in crate::pages) fn own(visit: &RequestContext, ballot: &Ballot) -> Cell {
     of_member(visit.language, ballot, visit.person.member)
 }
 
 /// Whether this ministry has neither voted on an open ballot nor acknowledged it, and still can.
-pub(in crate::pages) fn is_unanswered(visit: &Visit, ballot: &Ballot) -> bool {
+pub(in crate::pages) fn is_unanswered(visit: &RequestContext, ballot: &Ballot) -> bool {
     let member = visit.person.member;
     ballot.electorate.contains(&member)
         && ballot.vote_of(member).is_none()

@@ -6,10 +6,10 @@ use comity_client::{Tabled, TabledText};
 use crate::language::Language;
 use crate::motion;
 use crate::problem::Problem;
-use crate::visit::Visit;
+use crate::request_context::RequestContext;
 
 /// Reads the ballot in the address and checks its text against its id.
-pub(super) async fn read(visit: &Visit) -> Result<(Ballot, Tabled), Problem> {
+pub(super) async fn read(visit: &RequestContext) -> Result<(Ballot, Tabled), Problem> {
     let ballot = Ballot::find(visit.node(), visit.id("id")).await.map_err(|error| match error {
         BallotError::Call(error) => Problem::from(error),
         BallotError::Wrong(error) => Problem::from(error),

@@ -6,15 +6,15 @@ use super::words::{Words, title};
 use super::{next, position};
 use crate::language::Language;
 use crate::parts::Cell;
+use crate::request_context::RequestContext;
 use crate::texts::fill;
-use crate::visit::Visit;
 
 pub(super) fn columns(language: Language) -> [&'static str; 5] {
     let words = Words::of(language);
     [words.what, words.status, words.next, words.own, words.tabled]
 }
 
-pub(super) fn of(visit: &Visit, ballot: &Ballot) -> Vec<Cell> {
+pub(super) fn of(visit: &RequestContext, ballot: &Ballot) -> Vec<Cell> {
     let language = visit.language;
     let proposer = fill(Words::of(language).proposed_by, &[&language.the(ballot.proposer.as_str())]);
     vec![

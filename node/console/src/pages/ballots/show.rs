@@ -18,11 +18,11 @@ use crate::page::PageContent;
 use crate::pages::approvals::cautions::cautions;
 use crate::parts::{Cell, Change, Event, Fact, Item, Listing, Table, Tone, facts_of};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::side_by_side::SideBySide;
 use crate::text_change::TextChange;
 use crate::texts::{fill, texts};
 use crate::translations;
-use crate::visit::Visit;
 
 texts! { struct Words {
     next: "What happens next", "Suite de la procédure";
@@ -88,7 +88,7 @@ struct One {
     brief: Cell,
 }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let (mut ballot, tabled) = read(visit).await?;
     let marking = names::from_proposals(visit, std::slice::from_mut(&mut ballot)).await?;

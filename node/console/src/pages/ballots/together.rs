@@ -13,8 +13,8 @@ use crate::marking::HighestMarking;
 use crate::page::PageContent;
 use crate::parts::{Cell, Listing, Table, Tone};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Ballots tabled together", "Scrutins déposés ensemble";
@@ -45,7 +45,7 @@ fn note<'a>(language: Language, first: &Ballot, all: impl Iterator<Item = &'a Ba
 }
 
 /// The row of a group in the list of open ballots.
-pub(super) fn row_of(visit: &Visit, group: &[Ballot]) -> Option<Vec<Cell>> {
+pub(super) fn row_of(visit: &RequestContext, group: &[Ballot]) -> Option<Vec<Cell>> {
     let (language, words, first) = (visit.language, Words::of(visit.language), group.first()?);
     if group.len() == 1 {
         return Some(row::of(visit, first));
@@ -75,7 +75,7 @@ pub(super) fn row_of(visit: &Visit, group: &[Ballot]) -> Option<Vec<Cell>> {
 }
 
 /// Whether it is of this class, and waits for this person's answer.
-pub(super) fn can_answer_in_set(visit: &Visit, ballot: &Ballot, class: BallotClass) -> bool {
+pub(super) fn can_answer_in_set(visit: &RequestContext, ballot: &Ballot, class: BallotClass) -> bool {
     visit.person.role == Role::Operator
         && ballot.is_open()
         && ballot.class() == Some(class)
@@ -92,7 +92,7 @@ struct Together {
 }
 
 /// The open ballots that were tabled together with the one in the address, which may be closed.
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words, shared) =
         (visit.language, Words::of(visit.language), super::words::Words::of(visit.language));
     let (named, _) = read(visit).await?;

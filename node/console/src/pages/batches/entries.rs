@@ -19,8 +19,8 @@ use crate::pages::gaps::found as gaps;
 use crate::pages::review_reasons;
 use crate::parts::{Cell, Choice, Confirm, Table, Tone};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::texts;
-use crate::visit::Visit;
 
 texts! { struct Words {
     review: "Record the review of several entries", "Consigner le réexamen de plusieurs inscriptions";
@@ -88,7 +88,7 @@ fn name(entry: &Entry) -> Cell {
     Cell::link(if entry.subject.is_empty() { &id } else { &entry.subject }, format!("/list/{id}")).note(&id)
 }
 
-fn measures(visit: &Visit, entry: &Entry) -> Cell {
+fn measures(visit: &RequestContext, entry: &Entry) -> Cell {
     let words = Words::of(visit.language);
     match (entry.measures_of(visit.person.member).next(), entry.measures.iter().all(|it| it.status.is_over())) {
         (Some(_), _) => Cell::tag(words.own, Tone::Active),
@@ -108,7 +108,7 @@ fn table(language: Language, caption: &'static str, rows: Vec<Vec<Cell>>) -> Tab
 }
 
 /// With `?due=yes`, only the entries whose review is a task. With `?kind=…`, only those with such a gap.
-pub(super) async fn choose(visit: &Visit, purpose: Purpose) -> Result<PageContent, Problem> {
+pub(super) async fn choose(visit: &RequestContext, purpose: Purpose) -> Result<PageContent, Problem> {
     let (language, words, is_due) = (visit.language, Words::of(visit.language), visit.asked("due") == "yes");
     let (mut entries, has_more) = Entry::list(visit.node(), &EntryFilter::default(), ENTRIES_MAX).await?;
     if is_due {
@@ -132,7 +132,11 @@ pub(super) async fn choose(visit: &Visit, purpose: Purpose) -> Result<PageConten
     PageContent::new(purpose.title(language), HighestMarking::default(), &Choose::new(visit, intro, table, has_more))
 }
 
-pub(super) async fn check(visit: &Visit, purpose: Purpose, selection: &Selection<'_>) -> Result<PageContent, Problem> {
+pub(super) async fn check(
+    visit: &RequestContext,
+    purpose: Purpose,
+    selection: &Selection<'_>,
+) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let ids: Vec<EntryId> = selection.offered.iter().filter_map(|id| id.parse().ok()).collect();
     let (mut rows, mut taken) = (Vec::new(), Vec::new());
@@ -167,14 +171,14 @@ fn grounds() -> impl Iterator<Item = Ground> {
     Ground::ALL.into_iter().filter(|ground| !ground.annuls())
 }
 
-pub(super) async fn review(visit: &Visit, selection: &Selection<'_>) -> Result<Done, Problem> {
+pub(super) async fn review(visit: &RequestContext, selection: &Selection<'_>) -> Result<Done, Problem> {
     let entries: Vec<EntryId> = selection.ids()?;
     let requested = RequestedSet::review(visit.node(), &entries, Some(review_reasons::typed(visit)?)).await?;
     let is_asked = |it: &ToSign| matches!(&it.command, Command::Review(review) if entries.contains(&review.entry));
     Box::pin(report::requested(visit, requested, is_asked)).await
 }
 
-pub(super) async fn delist(visit: &Visit, selection: &Selection<'_>) -> Result<Done, Problem> {
+pub(super) async fn delist(visit: &RequestContext, selection: &Selection<'_>) -> Result<Done, Problem> {
     let (words, statement) = (Words::of(visit.language), visit.typed("statement"));
     let ground = grounds().find(|ground| ground.as_str() == visit.typed("ground"));
     let ground = ground.ok_or_else(|| Problem::field("ground", words.choose))?;

@@ -15,8 +15,8 @@ use crate::page::{Done, PageContent};
 use crate::pages::list::attach;
 use crate::parts::{Cell, Confirm, Table, Tone};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::texts;
-use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Add a measure to several entries", "Ajouter une mesure à plusieurs inscriptions";
@@ -43,7 +43,7 @@ pub(super) fn title(language: Language) -> &'static str {
 
 /// `tick` adds the tick to an entry's name. `is_pending` says whether a measure on the entry with this id awaits approval.
 fn table(
-    visit: &Visit,
+    visit: &RequestContext,
     entries: &[Entry],
     tick: impl Fn(Cell, &str) -> Cell,
     is_pending: impl Fn(&str) -> bool,
@@ -70,7 +70,7 @@ fn table(
     Table::new(language, words.caption, &[words.name, words.own, words.proposer, words.listed], rows.collect())
 }
 
-pub(super) async fn choose(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn choose(visit: &RequestContext) -> Result<PageContent, Problem> {
     let words = Words::of(visit.language);
     let (entries, has_more) = Entry::list(visit.node(), &EntryFilter::default(), ENTRIES_MAX).await?;
     let pending = pending(visit, ApprovalKind::Measure).await?;
@@ -79,7 +79,7 @@ pub(super) async fn choose(visit: &Visit) -> Result<PageContent, Problem> {
     PageContent::new(words.title, HighestMarking::default(), &Choose::new(visit, words.intro, table, has_more))
 }
 
-pub(super) async fn check(visit: &Visit, selection: &Selection<'_>) -> Result<PageContent, Problem> {
+pub(super) async fn check(visit: &RequestContext, selection: &Selection<'_>) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let ids: Vec<EntryId> = selection.offered.iter().filter_map(|id| id.parse().ok()).collect();
     let mut entries = Entry::several(visit.node(), &ids).await?;
@@ -91,7 +91,7 @@ pub(super) async fn check(visit: &Visit, selection: &Selection<'_>) -> Result<Pa
     PageContent::new(words.check, HighestMarking::default(), &page)
 }
 
-pub(super) async fn request(visit: &Visit, selection: &Selection<'_>) -> Result<Done, Problem> {
+pub(super) async fn request(visit: &RequestContext, selection: &Selection<'_>) -> Result<Done, Problem> {
     // A number on the national list names one subject.
     let measure = Measure { reference: None, ..attach::typed_measure(visit)? };
     // The node would leave out every entry, and the form would be lost.

@@ -15,8 +15,8 @@ use crate::page::{Done, PageContent};
 use crate::pages::approvals::item_words::address_of;
 use crate::parts::{Cell, Table};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     requested: "Requested: {}. It now awaits a colleague’s approval.", "Demande enregistrée : {}. Elle attend maintenant l’approbation d’un collègue.";
@@ -49,7 +49,7 @@ pub(in crate::pages) fn sign_by_command(language: Language, approval: &Approval)
 
 /// If the author must sign too, this signs each command, after `is_asked` has confirmed that it is a requested one.
 pub(in crate::pages) async fn requested(
-    visit: &Visit,
+    visit: &RequestContext,
     set: RequestedSet,
     is_asked: impl Fn(&ToSign) -> bool + Send,
 ) -> Result<Done, Problem> {
@@ -69,7 +69,7 @@ pub(in crate::pages) async fn requested(
 
 /// Returns the sentence that says whether it is signed.
 async fn sign(
-    visit: &Visit,
+    visit: &RequestContext,
     approval: &Approval,
     is_asked: impl Fn(&ToSign) -> bool + Send,
 ) -> Result<String, Problem> {
@@ -90,7 +90,7 @@ async fn sign(
     Ok(words.signed.to_owned())
 }
 
-pub(super) async fn acknowledged(visit: &Visit, answer: &Acknowledged) -> Result<Done, Problem> {
+pub(super) async fn acknowledged(visit: &RequestContext, answer: &Acknowledged) -> Result<Done, Problem> {
     let words = Words::of(visit.language);
     let message = match answer.acknowledged.len() {
         0 => words.nothing.to_owned(),
@@ -104,7 +104,7 @@ pub(super) async fn acknowledged(visit: &Visit, answer: &Acknowledged) -> Result
 
 /// The node does not keep what it left out, so the answer to the form is the only page that can list it.
 async fn left_out(
-    visit: &Visit,
+    visit: &RequestContext,
     message: String,
     approval: Option<&Approval>,
     items: &[LeftOut],

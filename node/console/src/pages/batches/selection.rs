@@ -11,8 +11,8 @@ use crate::fields::address;
 use crate::language::Language;
 use crate::parts::{Cell, Confirm, Field, Form, Item, Listing, Table, Tone};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     label: "Your selection", "Votre sélection";
@@ -52,7 +52,7 @@ pub(in crate::pages) struct Selection<'a> {
 
 impl<'a> Selection<'a> {
     /// INVARIANT: "all" is what the page showed, and never includes an item that has arrived since.
-    pub(in crate::pages) fn of(visit: &'a Visit) -> Self {
+    pub(in crate::pages) fn of(visit: &'a RequestContext) -> Self {
         let all: BTreeSet<&str> = visit.typed("all").split(',').filter(|value| !value.is_empty()).collect();
         let ticked: BTreeSet<&str> = visit.typed.all(IDS).collect();
         let began_as_filter = !visit.typed("filtered").is_empty();
@@ -98,7 +98,7 @@ impl<'a> Selection<'a> {
 }
 
 /// The ids of the proposals, ballots or entries for which a request of this kind awaits approval.
-pub(in crate::pages) async fn pending(visit: &Visit, kind: ApprovalKind) -> Result<HashSet<String>, Problem> {
+pub(in crate::pages) async fn pending(visit: &RequestContext, kind: ApprovalKind) -> Result<HashSet<String>, Problem> {
     let (approvals, _) =
         Approval::list_without_names(visit.node(), &ApprovalFilter { decided: false, about: None }, PENDING_MAX)
             .await?;
@@ -127,7 +127,7 @@ pub(in crate::pages) struct Choose {
 
 impl Choose {
     /// Rows without a tick cannot be chosen.
-    pub(in crate::pages) fn new(visit: &Visit, intro: &'static str, mut table: Table, has_more: bool) -> Self {
+    pub(in crate::pages) fn new(visit: &RequestContext, intro: &'static str, mut table: Table, has_more: bool) -> Self {
         // A form that is shown again, as in another language, keeps its ticks.
         let ticked: HashSet<&str> = visit.typed.all(IDS).collect();
         for tick in table.rows.iter_mut().flatten().filter_map(|cell| cell.tick.as_mut()) {
@@ -163,7 +163,7 @@ pub(in crate::pages) struct Check {
 
 impl Check {
     pub(in crate::pages) fn new(
-        visit: &Visit,
+        visit: &RequestContext,
         selection: &Selection<'_>,
         table: Table,
         items: Vec<Item>,
@@ -187,7 +187,7 @@ impl Check {
     }
 
     /// Keeps a value after `?` for the request.
-    pub(in crate::pages) fn keeping(mut self, visit: &Visit, name: &str) -> Self {
+    pub(in crate::pages) fn keeping(mut self, visit: &RequestContext, name: &str) -> Self {
         self.form.action = address(&visit.path, visit.query.iter().filter(|(asked, _)| *asked == name));
         self
     }

@@ -15,8 +15,8 @@ use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::parts::{Cell, Confirm, Table, Tone};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Table several proposals", "Déposer plusieurs propositions";
@@ -51,7 +51,7 @@ pub(super) fn title(language: Language) -> &'static str {
 }
 
 /// This ministry's proposals without a ballot that is open or has adopted them, and whether there are more.
-async fn proposals(visit: &Visit) -> Result<(Vec<Record>, bool), Problem> {
+async fn proposals(visit: &RequestContext) -> Result<(Vec<Record>, bool), Problem> {
     let filter = RecordFilter { has_ballot: Some(false), ..RecordFilter::of_kind(RecordKind::Proposal) };
     let (mut records, has_more) = Record::list(visit.node(), &filter, PROPOSALS_MAX).await?;
     records.retain(|it| matches!(it.state, RecordState::Draft | RecordState::Shared | RecordState::Tabled));
@@ -84,7 +84,7 @@ fn table(language: Language, rows: Vec<Vec<Cell>>) -> Table {
     Table::new(language, words.caption, &[words.proposal, words.status, words.marking, words.changed], rows)
 }
 
-pub(super) async fn choose(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn choose(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let ((records, has_more), pending) = futures::try_join!(proposals(visit), pending(visit, ApprovalKind::Table))?;
     let rows = records.iter().map(|record| {
@@ -105,7 +105,7 @@ fn version(value: &str) -> Option<(RecordId, VersionId)> {
     Some((id.parse().ok()?, version.parse().ok()?))
 }
 
-pub(super) async fn check(visit: &Visit, selection: &Selection<'_>) -> Result<PageContent, Problem> {
+pub(super) async fn check(visit: &RequestContext, selection: &Selection<'_>) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let values: BTreeMap<RecordId, &str> =
         selection.offered.iter().filter_map(|value| Some((version(value)?.0, *value))).collect();
@@ -143,7 +143,7 @@ pub(super) async fn check(visit: &Visit, selection: &Selection<'_>) -> Result<Pa
     PageContent::new(words.check, HighestMarking::of(records.iter().map(|it| it.banner.as_str())), &page)
 }
 
-pub(super) async fn request(visit: &Visit, selection: &Selection<'_>) -> Result<Done, Problem> {
+pub(super) async fn request(visit: &RequestContext, selection: &Selection<'_>) -> Result<Done, Problem> {
     let proposals = selection.ticked.iter().map(|value| version(value).map(|(id, version)| (id, Some(version))));
     let proposals: Vec<_> = proposals.collect::<Option<_>>().ok_or(Problem::Missing)?;
     let requested = RequestedSet::table(visit.node(), &proposals, selection.began_as_filter).await?;

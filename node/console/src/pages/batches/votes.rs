@@ -18,9 +18,9 @@ use crate::pages::ballots::open::open_ballots;
 use crate::pages::ballots::{self, position};
 use crate::parts::{Cell, Choice, Confirm, Table};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Answer several ballots", "Répondre à plusieurs scrutins";
@@ -62,7 +62,7 @@ pub(super) fn title(language: Language, class: BallotClass) -> &'static str {
     if class == BallotClass::Delistings { words.title_delistings } else { words.title }
 }
 
-fn class(visit: &Visit) -> BallotClass {
+fn class(visit: &RequestContext) -> BallotClass {
     BallotClass::new(visit.path == DELISTINGS_PATH)
 }
 
@@ -77,7 +77,7 @@ fn answers(words: &Words) -> [(BallotAnswer, &'static str, &'static str); 4] {
     ]
 }
 
-fn can_be_answered(visit: &Visit, ballot: &Ballot) -> bool {
+fn can_be_answered(visit: &RequestContext, ballot: &Ballot) -> bool {
     let own = visit.person.member;
     ballot.class() == Some(class(visit)) && ballot.electorate.contains(&own) && ballot.vote_of(own).is_none()
 }
@@ -86,7 +86,7 @@ fn name(language: Language, ballot: &Ballot) -> Cell {
     Cell::link(ballots::words::title(language, ballot), format!("/ballots/{}", ballot.id))
 }
 
-pub(super) async fn choose(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn choose(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words, from) = (visit.language, Words::of(visit.language), visit.asked("from"));
     let ((mut ballots, has_more), pending) =
         futures::try_join!(open_ballots(visit, ""), pending(visit, ApprovalKind::Vote))?;
@@ -109,7 +109,7 @@ pub(super) async fn choose(visit: &Visit) -> Result<PageContent, Problem> {
     PageContent::new(title(language, class(visit)), HighestMarking::of_ballots(&ballots), &page)
 }
 
-pub(super) async fn check(visit: &Visit, selection: &Selection<'_>) -> Result<PageContent, Problem> {
+pub(super) async fn check(visit: &RequestContext, selection: &Selection<'_>) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let filter = BallotFilter { open_only: true, ..BallotFilter::default() };
     let (mut ballots, _) = Ballot::list_with_consequences(visit.node(), &filter, OPEN_MAX).await?;
@@ -142,7 +142,7 @@ pub(super) async fn check(visit: &Visit, selection: &Selection<'_>) -> Result<Pa
     )
 }
 
-pub(super) async fn request(visit: &Visit, selection: &Selection<'_>) -> Result<Done, Problem> {
+pub(super) async fn request(visit: &RequestContext, selection: &Selection<'_>) -> Result<Done, Problem> {
     let words = Words::of(visit.language);
     let (ballots, reason): (Vec<BallotId>, _) = (selection.ids()?, visit.typed("reason"));
     let choice = match answers(words).into_iter().find(|(_, value, _)| *value == visit.typed("choice")) {
@@ -159,7 +159,7 @@ pub(super) async fn request(visit: &Visit, selection: &Selection<'_>) -> Result<
     Box::pin(report::requested(visit, requested, |it| is_asked(&it.command))).await
 }
 
-async fn acknowledge(visit: &Visit, ballots: &[BallotId]) -> Result<Done, Problem> {
+async fn acknowledge(visit: &RequestContext, ballots: &[BallotId]) -> Result<Done, Problem> {
     let answer = match Acknowledged::send(visit.node(), ballots, class(visit)).await {
         // Only the node knows whether the person must sign.
         Err(error) if error.reason() == Some(Reason::SignatureMissing) => {

@@ -8,8 +8,8 @@ use comity_core::list::EntryId;
 use super::file::CaseFile;
 use crate::parts::Cell;
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     draft: "No partner can see this draft. When it is complete, share it with partners or table it.", "Aucun partenaire ne voit ce projet. Une fois terminé, partagez-le avec des partenaires ou déposez-le.";
@@ -40,7 +40,7 @@ pub(super) struct Advice {
 }
 
 impl Advice {
-    pub(super) async fn of(visit: &Visit, file: &CaseFile) -> Result<Option<Self>, Problem> {
+    pub(super) async fn of(visit: &RequestContext, file: &CaseFile) -> Result<Option<Self>, Problem> {
         let for_operator = if visit.person.role == Role::Operator { on_proposal(visit, file) } else { None };
         match (for_operator, &file.entry) {
             (None, Some(Entry { merged_into: Some(into), .. })) => Ok(Some(on_merger(visit, into).await?)),
@@ -58,7 +58,7 @@ impl Advice {
     }
 }
 
-fn on_proposal(visit: &Visit, file: &CaseFile) -> Option<Advice> {
+fn on_proposal(visit: &RequestContext, file: &CaseFile) -> Option<Advice> {
     let (words, own) = (Words::of(visit.language), visit.person.member);
     let (record, status) = file.opened.as_ref()?;
     let page = |page: &str| format!("/proposals/{}{page}", record.id);
@@ -98,7 +98,7 @@ fn on_proposal(visit: &Visit, file: &CaseFile) -> Option<Advice> {
 }
 
 /// `into` may itself have been merged since.
-async fn on_merger(visit: &Visit, into: &EntryId) -> Result<Advice, Problem> {
+async fn on_merger(visit: &RequestContext, into: &EntryId) -> Result<Advice, Problem> {
     let words = Words::of(visit.language);
     let end = Box::pin(Entry::ends(visit.node(), vec![into.clone()])).await?.remove(into);
     let sentence = match end.as_ref().map(|end| end.status) {
@@ -110,7 +110,7 @@ async fn on_merger(visit: &Visit, into: &EntryId) -> Result<Advice, Problem> {
     Ok(Advice::new(fill(sentence, &[&survivor]), words.see_merged, format!("/cases/{survivor}")).for_information())
 }
 
-fn on_entry(visit: &Visit, entry: &Entry) -> Option<Advice> {
+fn on_entry(visit: &RequestContext, entry: &Entry) -> Option<Advice> {
     let words = Words::of(visit.language);
     let has_measure = entry.measures.iter().any(|it| it.member == visit.person.member && it.is_in_force());
     let can_attach = visit.person.role == Role::Operator && entry.is_listed() && !has_measure;

@@ -11,9 +11,9 @@ use crate::entry_search;
 use crate::pages::proposals::show::{Guess, GuessedEntry};
 use crate::parts::{Cell, Change};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::text_change::TextChange;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     change: "What this proposal changes in {}", "Ce que cette proposition change dans {}";
@@ -38,7 +38,7 @@ struct FoldedEntry {
 
 /// Compares an amendment with its entry. `None` unless the proposal is known to be an amendment that is not adopted,
 /// and its text was released.
-pub(super) fn of_amendment(visit: &Visit, file: &CaseFile, record: &Record) -> Option<Change> {
+pub(super) fn of_amendment(visit: &RequestContext, file: &CaseFile, record: &Record) -> Option<Change> {
     let (entry, present) = file.amended()?;
     let title = fill(Words::of(visit.language).change, &[&entry.id.to_string()]);
     let change = TextChange::of(visit.language, &Amendment::new(present, public_part(record)?));
@@ -46,14 +46,14 @@ pub(super) fn of_amendment(visit: &Visit, file: &CaseFile, record: &Record) -> O
 }
 
 /// The entry's part of the page, below an amendment that repeats most of it.
-pub(super) fn folded_entry(visit: &Visit, entry: &Entry, content: String) -> Result<String, Problem> {
+pub(super) fn folded_entry(visit: &RequestContext, entry: &Entry, content: String) -> Result<String, Problem> {
     let summary = fill(Words::of(visit.language).entry, &[&entry.id.to_string()]);
     Ok(FoldedEntry { summary, content, is_unfolded: !visit.query.is_empty() }.render()?)
 }
 
 /// The entries that a partner's proposal may be about. The partner's node does not say which, until it is tabled.
 pub(super) async fn guess(
-    visit: &Visit,
+    visit: &RequestContext,
     file: &CaseFile,
     record: &Record,
     status: &ProposalStatus,

@@ -15,7 +15,7 @@ use futures::try_join;
 use crate::marking::HighestMarking;
 use crate::pages::related::{about, of_case};
 use crate::problem::Problem;
-use crate::visit::Visit;
+use crate::request_context::RequestContext;
 
 /// INVARIANT: only the record in `opened` is opened here, and the page shows it. Of the others, only titles are read.
 #[derive(Default)]
@@ -44,7 +44,7 @@ pub(super) struct CaseFile {
 }
 
 impl CaseFile {
-    pub(super) async fn read(visit: &Visit, id: CaseId) -> Result<Box<Self>, Problem> {
+    pub(super) async fn read(visit: &RequestContext, id: CaseId) -> Result<Box<Self>, Problem> {
         let node = visit.node();
         if !matches!(visit.person.role, Role::Operator | Role::Approver) {
             let CaseId::Entry(id) = id else { return Err(Problem::OtherRole) };
@@ -175,13 +175,13 @@ fn if_found<T>(answer: Result<T, CallError>) -> Result<Option<T>, Problem> {
 }
 
 /// The questions, opinions and replies on a proposal. They are records of their own, and outlive the copy of it.
-async fn opinions(visit: &Visit, proposal: Option<RecordId>) -> Result<Vec<Record>, CallError> {
+async fn opinions(visit: &RequestContext, proposal: Option<RecordId>) -> Result<Vec<Record>, CallError> {
     let mut found = about(visit, proposal.map(LinkTarget::Record), RecordKind::Opinion).await?;
     found.retain(|record| record.kind == RecordKind::Opinion);
     Ok(found)
 }
 
-async fn requests(visit: &Visit, entry: Option<&Entry>) -> Result<Vec<DelistingRequest>, CallError> {
+async fn requests(visit: &RequestContext, entry: Option<&Entry>) -> Result<Vec<DelistingRequest>, CallError> {
     let Some(entry) = entry else { return Ok(Vec::new()) };
     let mut requests = DelistingRequest::all(visit.node()).await?;
     requests.retain(|request| request.entry == entry.id);

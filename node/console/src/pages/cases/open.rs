@@ -14,8 +14,8 @@ use crate::pages::tasks::sentence::{self, Sentence};
 use crate::pages::tasks::{self, deadline};
 use crate::parts::Cell;
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { pub(super) struct Words {
     title: "Open on this case", "En cours dans ce dossier";
@@ -60,7 +60,11 @@ pub(super) struct OpenItem {
 
 impl Open {
     /// Collects what is open.
-    pub(super) async fn of(visit: &Visit, file: &CaseFile, found: Result<&Tasks, &Problem>) -> Result<Self, Problem> {
+    pub(super) async fn of(
+        visit: &RequestContext,
+        file: &CaseFile,
+        found: Result<&Tasks, &Problem>,
+    ) -> Result<Self, Problem> {
         let (language, words) = (visit.language, Words::of(visit.language));
         let known = found.ok();
         let own = known.map_or(&[][..], |known| &known.tasks);
@@ -102,7 +106,7 @@ fn incomplete(language: Language, found: Result<&Tasks, &Problem>) -> Option<Str
     (!notices.is_empty()).then(|| format!("{} {}", words.incomplete, notices.join(" ")))
 }
 
-fn of_own_task(visit: &Visit, file: &CaseFile, task: &Task, said: Sentence, is_first: bool) -> OpenItem {
+fn of_own_task(visit: &RequestContext, file: &CaseFile, task: &Task, said: Sentence, is_first: bool) -> OpenItem {
     let language = visit.language;
     let ballot = file.ballots.iter().find(|ballot| ballot.id.to_string() == task.about);
     let mut sentences = vec![said.note, said.advice.to_owned()];
@@ -127,14 +131,14 @@ fn of_own_task(visit: &Visit, file: &CaseFile, task: &Task, said: Sentence, is_f
 }
 
 /// A proposal's page is also at the address of its case.
-fn is_this_page(visit: &Visit, file: &CaseFile, address: &str) -> bool {
+fn is_this_page(visit: &RequestContext, file: &CaseFile, address: &str) -> bool {
     let is_of_proposal = file.opened.as_ref().is_some_and(|(record, _)| address == format!("/proposals/{}", record.id));
     is_of_proposal || address == visit.path
 }
 
 /// Describes a colleague's task by what is open, because the task's own sentence speaks to the person who must act.
 /// `None` for the draft that the page shows.
-fn of_colleague(visit: &Visit, file: &CaseFile, task: &Task, said: Sentence) -> Option<OpenItem> {
+fn of_colleague(visit: &RequestContext, file: &CaseFile, task: &Task, said: Sentence) -> Option<OpenItem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let link = |text: &str, about: &str| Cell::link(fill(text, &[about]), &said.to);
     let author = task.approval.as_ref().map(|approval| visit.colleague(&approval.author.to_string()));
@@ -169,7 +173,7 @@ fn of_ballot(language: Language, ballot: &Ballot) -> OpenItem {
 
 /// Describes a request for a delisting. `None` once it is answered, and while its delisting is being voted on, because
 /// the ballot is then what is open.
-fn of_request(visit: &Visit, request: &DelistingRequest) -> Option<OpenItem> {
+fn of_request(visit: &RequestContext, request: &DelistingRequest) -> Option<OpenItem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let member = match request.state {
         DelistingState::NotSent => request.member,
@@ -188,7 +192,7 @@ fn of_request(visit: &Visit, request: &DelistingRequest) -> Option<OpenItem> {
 }
 
 /// The last question that the ministry has sent about a partner's proposal, unless a reply has come since.
-fn own_question(visit: &Visit, file: &CaseFile) -> Option<OpenItem> {
+fn own_question(visit: &RequestContext, file: &CaseFile) -> Option<OpenItem> {
     let proposal = file.proposal.filter(|id| id.originator() != visit.person.member)?;
     let is_reply = |record: &&Record| record.state == RecordState::Received;
     let is_sent_question = |record: &Record| {

@@ -8,8 +8,8 @@ use super::file::CaseFile;
 use crate::language::Language;
 use crate::parts::Progress::{Ahead, Current, Done, Stopped};
 use crate::parts::{Stage, Stages};
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     drafting: "Drafting", "Rédaction";
@@ -27,7 +27,7 @@ texts! { struct Words {
     none: "None in force", "Aucune en vigueur";
 } }
 
-pub(super) fn of(visit: &Visit, file: &CaseFile) -> Stages {
+pub(super) fn of(visit: &RequestContext, file: &CaseFile) -> Stages {
     let (language, words) = (visit.language, Words::of(visit.language));
     let record = file.opened.as_ref().map(|(record, _)| record);
     let is_shared = !file.opinions.is_empty()

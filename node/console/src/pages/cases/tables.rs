@@ -5,8 +5,8 @@ use crate::motion::kind_of;
 use crate::pages::ballots::{next, position};
 use crate::pages::{related, requests};
 use crate::parts::{Cell, Table, Tone};
+use crate::request_context::RequestContext;
 use crate::texts::texts;
-use crate::visit::Visit;
 
 texts! { struct Words {
     proposals: "Proposals in this case", "Propositions du dossier";
@@ -28,7 +28,7 @@ texts! { struct Words {
 } }
 
 /// Empty tables are left out.
-pub(super) fn of(visit: &Visit, file: &CaseFile) -> Vec<Table> {
+pub(super) fn of(visit: &RequestContext, file: &CaseFile) -> Vec<Table> {
     let words = Words::of(visit.language);
     let tables = [
         proposals(visit, file),
@@ -40,7 +40,7 @@ pub(super) fn of(visit: &Visit, file: &CaseFile) -> Vec<Table> {
 }
 
 /// Those that the reader holds, except the one that the page shows.
-fn proposals(visit: &Visit, file: &CaseFile) -> Table {
+fn proposals(visit: &RequestContext, file: &CaseFile) -> Table {
     let (language, words) = (visit.language, Words::of(visit.language));
     let opened = file.opened.as_ref().map(|(record, _)| record.id);
     let rows = file.proposals().into_iter().filter(|id| Some(*id) != opened).filter_map(|id| {
@@ -56,7 +56,7 @@ fn proposals(visit: &Visit, file: &CaseFile) -> Table {
     Table::new(language, caption, &[words.proposal, words.originator, words.marking], rows.collect())
 }
 
-pub(super) fn ballots(visit: &Visit, file: &CaseFile) -> Table {
+pub(super) fn ballots(visit: &RequestContext, file: &CaseFile) -> Table {
     let (language, words) = (visit.language, Words::of(visit.language));
     let rows = file.ballots.iter().rev().map(|ballot| {
         let link = Cell::link(kind_of(language, ballot), format!("/ballots/{}", ballot.id));
@@ -69,7 +69,7 @@ pub(super) fn ballots(visit: &Visit, file: &CaseFile) -> Table {
     Table::new(language, words.ballots, &[words.motion, words.result, words.ours], rows.collect())
 }
 
-fn delisting_requests(visit: &Visit, file: &CaseFile) -> Table {
+fn delisting_requests(visit: &RequestContext, file: &CaseFile) -> Table {
     let (language, words) = (visit.language, Words::of(visit.language));
     let rows = file.requests.iter().map(|request| {
         vec![

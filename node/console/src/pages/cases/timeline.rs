@@ -19,8 +19,8 @@ use crate::ballot_outcome;
 use crate::language::Language;
 use crate::parts::{Cell, Event, Tone};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     drafted: "Proposal drafted", "Rédaction de la proposition";
@@ -56,7 +56,7 @@ const APPROVALS_MAX: usize = 100;
 type Dated = (Option<Timestamp>, Event);
 
 /// The approvals by which the ministry has shared its proposal, among the newest that are about it.
-pub(super) async fn shares(visit: &Visit, file: &CaseFile) -> Result<Vec<Approval>, Problem> {
+pub(super) async fn shares(visit: &RequestContext, file: &CaseFile) -> Result<Vec<Approval>, Problem> {
     let is_held = |id: &RecordId| file.opened.is_some() || file.titles.of(*id).is_some();
     let Some(own) = file.proposal.filter(|id| id.originator() == visit.person.member && is_held(id)) else {
         return Ok(Vec::new());
@@ -68,7 +68,7 @@ pub(super) async fn shares(visit: &Visit, file: &CaseFile) -> Result<Vec<Approva
     Ok(approvals)
 }
 
-pub(super) fn of(visit: &Visit, file: &CaseFile, shares: &[Approval]) -> Vec<Event> {
+pub(super) fn of(visit: &RequestContext, file: &CaseFile, shares: &[Approval]) -> Vec<Event> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let mut events: Vec<Dated> = file.opened.iter().flat_map(|(record, _)| of_proposal(visit, record)).collect();
     if let Some(at) = file.evidence.iter().map(Record::write_time).max() {
@@ -134,7 +134,7 @@ fn from_state(language: Language, record: &Record) -> String {
     }
 }
 
-fn of_proposal(visit: &Visit, record: &Record) -> Vec<Dated> {
+fn of_proposal(visit: &RequestContext, record: &Record) -> Vec<Dated> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let begin = match record.state == RecordState::Received {
         true => Cell::from(fill(words.received, &[&from_state(language, record)])),

@@ -12,8 +12,8 @@ use crate::entry_search;
 use crate::parts::{Cell, Fact};
 use crate::problem::Problem;
 use crate::publications::publications;
+use crate::request_context::RequestContext;
 use crate::texts::texts;
-use crate::visit::Visit;
 
 texts! { struct Words {
     since: "This entry was delisted on", "Cette inscription a été radiée le";
@@ -32,7 +32,7 @@ pub(super) struct Today {
 }
 
 impl Today {
-    pub(super) async fn read(visit: &Visit, file: &CaseFile) -> Result<Self, Problem> {
+    pub(super) async fn read(visit: &RequestContext, file: &CaseFile) -> Result<Self, Problem> {
         let Some(entry) = &file.entry else { return Ok(Self::default()) };
         let language = visit.language;
         let words = Words::of(language);
@@ -59,7 +59,7 @@ impl Today {
 }
 
 /// The listed entries that have a similar name, and one of this subject's official records.
-async fn relistings(visit: &Visit, subject: &Subject) -> Result<Vec<Cell>, Problem> {
+async fn relistings(visit: &RequestContext, subject: &Subject) -> Result<Vec<Cell>, Problem> {
     let mut links = Vec::new();
     if subject.source_records.is_empty() || NameSearch::new(subject.primary_name()).is_none() {
         return Ok(links);

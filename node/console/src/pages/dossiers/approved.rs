@@ -13,8 +13,8 @@ use crate::pages::record_page::{self, RecordPage};
 use crate::pages::tasks::sentence::dossier_change;
 use crate::parts::{Cell, Table, Tone};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { pub(super) struct Words {
     title: "Dossiers for prosecutors", "Dossiers pour les autorités de poursuite";
@@ -36,7 +36,7 @@ texts! { pub(super) struct Words {
     tell: "Tell the authority what has changed", "Informer l’autorité des changements";
 } }
 
-pub(super) async fn list(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (words, dossiers) = (Words::of(visit.language), dossier::list(visit.node(), None).await?);
     let listings = vec![visit.listing(table(visit, &dossiers))];
     let page = RecordPage { lead: words.lead.to_owned(), listings, ..RecordPage::default() };
@@ -44,7 +44,7 @@ pub(super) async fn list(visit: &Visit) -> Result<PageContent, Problem> {
 }
 
 /// The newest first.
-pub(super) fn table(visit: &Visit, dossiers: &[Dossier]) -> Table {
+pub(super) fn table(visit: &RequestContext, dossiers: &[Dossier]) -> Table {
     let language = visit.language;
     let (words, labels) = (Words::of(language), approvals::dossier::Words::of(language));
     let rows = dossiers.iter().rev().map(|it| {

@@ -17,8 +17,8 @@ use crate::pages::approvals;
 use crate::pages::record_page::RecordPage;
 use crate::parts::{Cell, CompleteForm, Confirm, Table};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { pub(super) struct Words {
     title: "Download the dossier", "Télécharger le dossier";
@@ -53,7 +53,7 @@ texts! { pub(super) struct Words {
         annulation, demandez-le à nouveau sur la page de l’inscription.";
 } }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     // Other roles are refused first, so that they are not logged as having read the exhibits.
     if visit.person.role != Role::Operator {
         return Err(Problem::OtherRole);
@@ -92,7 +92,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
 }
 
 /// Why the node would refuse. INVARIANT: the fingerprint of an exhibit that has changed is not shown as approved.
-fn obstacle(visit: &Visit, approval: &Approval, details: &Details) -> Option<String> {
+fn obstacle(visit: &RequestContext, approval: &Approval, details: &Details) -> Option<String> {
     let words = Words::of(visit.language);
     let is_late = approval.decide_time.is_some_and(|at| has_expired(Timestamp::from_jiff(at), comity_system::now()));
     if approval.state != ApprovalState::Done {
@@ -117,7 +117,7 @@ fn material(language: Language, details: &Details, selection: &Selection) -> Opt
     (!rows.is_empty()).then(|| Table::new(language, words.material, &columns, rows))
 }
 
-pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let words = Words::of(visit.language);
     let id: ApprovalId = visit.parsed_id("id")?;
     let files = dossier::files(visit.node(), &id, &[]).await.map_err(|error| match error {

@@ -15,9 +15,9 @@ use crate::pages::record_page::{self, RecordPage};
 use crate::pages::{approvals, list};
 use crate::parts::{Choice, CompleteForm, Confirm, Item};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Request a dossier on {}", "Demander un dossier sur {}";
@@ -49,7 +49,7 @@ texts! { struct Words {
 } }
 
 /// This ministry's records of a kind that belong to an entry or an attack.
-async fn own(visit: &Visit, kind: RecordKind, about: LinkTarget) -> Result<Vec<Record>, Problem> {
+async fn own(visit: &RequestContext, kind: RecordKind, about: LinkTarget) -> Result<Vec<Record>, Problem> {
     let filter = RecordFilter { about: Some(about), ..RecordFilter::of_kind(kind) };
     let (mut found, _) = Record::list(visit.node(), &filter, Selection::RECORDS_MAX + Selection::LEFT_OUT_MAX).await?;
     found.retain(|it| it.originator == visit.person.member && !it.is_withdrawn_or_recalled());
@@ -57,7 +57,7 @@ async fn own(visit: &Visit, kind: RecordKind, about: LinkTarget) -> Result<Vec<R
 }
 
 /// The records that would go in, and the other evidence on their attacks.
-async fn records(visit: &Visit, entry: &EntryId) -> Result<[Vec<Record>; 2], Problem> {
+async fn records(visit: &RequestContext, entry: &EntryId) -> Result<[Vec<Record>; 2], Problem> {
     let (mut exhibits, mut others) =
         (own(visit, RecordKind::Evidence, LinkTarget::Entry(entry.clone())).await?, Vec::new());
     for attack in own(visit, RecordKind::Incident, LinkTarget::Entry(entry.clone())).await? {
@@ -69,7 +69,7 @@ async fn records(visit: &Visit, entry: &EntryId) -> Result<[Vec<Record>; 2], Pro
     Ok([exhibits, others])
 }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     if visit.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
@@ -106,7 +106,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     page.breadcrumbs(list::breadcrumbs(language, &entry)).with_undecided(visit, &entry.id).await
 }
 
-pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let (words, mut reader) = (Words::of(visit.language), Reader::new(visit.language, visit.typed.clone()));
     let ids = |name| {
         visit.typed.all(name).map(str::parse).collect::<Result<Vec<RecordId>, _>>().map_err(|_| Problem::OldForm)

@@ -8,9 +8,9 @@ use crate::language::Language;
 use crate::page::Done;
 use crate::parts::{Confirm, Preferred};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     sentence: "Partners keep the present version until a second person approves the correction. Then each gets the new \
@@ -45,17 +45,17 @@ pub(crate) fn hidden_field(record: &Record) -> (&'static str, String) {
     (END_SHARES, if record.has_shares_in_force() { "yes" } else { "" }.to_owned())
 }
 
-pub(crate) fn ends_shares(visit: &Visit) -> bool {
+pub(crate) fn ends_shares(visit: &RequestContext) -> bool {
     !visit.typed(END_SHARES).is_empty()
 }
 
-pub(crate) fn is_pressed(visit: &Visit) -> bool {
+pub(crate) fn is_pressed(visit: &RequestContext) -> bool {
     !visit.typed(CORRECT).is_empty()
 }
 
 /// Requests the correction, and opens the record's page at `to`. `on_page` places a refusal in the form.
 pub(crate) async fn request(
-    visit: &Visit,
+    visit: &RequestContext,
     record: &Record,
     document: &Document,
     to: String,

@@ -2,7 +2,7 @@
 
 use crate::language::Language;
 use crate::parts::{Choice, Item, Section};
-use crate::visit::Visit;
+use crate::request_context::RequestContext;
 
 /// Fields below one heading.
 pub(crate) struct Group {
@@ -63,7 +63,7 @@ impl Group {
     }
 
     /// Radio buttons without a choice are left out.
-    pub(crate) fn into_section(self, visit: &Visit) -> Section {
+    pub(crate) fn into_section(self, visit: &RequestContext) -> Section {
         let inputs = self.inputs.into_iter().filter(|it| it.control != Control::One || !it.choices.is_empty());
         Section::new(self.title, self.hint, inputs.map(|input| input.into_item(visit)).collect())
     }
@@ -127,7 +127,7 @@ impl Input {
     }
 
     /// The field with these values, whatever was typed, and with its error.
-    pub(crate) fn into_item(self, visit: &Visit) -> Item {
+    pub(crate) fn into_item(self, visit: &RequestContext) -> Item {
         if let Control::Text { rows } = self.control {
             let mut field = visit.field(&self.name, &self.label).hint(self.hint).rows(rows);
             field.value = self.values.concat();

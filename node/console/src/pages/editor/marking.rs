@@ -12,9 +12,9 @@ use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::parts::{Cell, Choice, Item};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::roster;
 use crate::texts::texts;
-use crate::visit::Visit;
 
 texts! { pub(crate) struct Words {
     title: "Marking and release", "Marquage et diffusion";
@@ -96,7 +96,7 @@ pub(crate) fn read_into(reader: &mut Reader, marking: &mut Marking) {
 }
 
 /// The fields for a form that is not a page of a draft.
-pub(crate) async fn items(visit: &Visit, marking: &Marking) -> Result<Vec<Item>, Problem> {
+pub(crate) async fn items(visit: &RequestContext, marking: &Marking) -> Result<Vec<Item>, Problem> {
     let parties = roster::others(visit).await?;
     let mut groups = groups(visit.language, &parties, marking);
     for input in groups.iter_mut().flat_map(|group| &mut group.inputs) {
@@ -108,14 +108,14 @@ pub(crate) async fn items(visit: &Visit, marking: &Marking) -> Result<Vec<Item>,
 }
 
 /// Reads the fields of [`items`].
-pub(crate) fn read(visit: &Visit, mut marking: Marking) -> Result<Marking, Problem> {
+pub(crate) fn read(visit: &RequestContext, mut marking: Marking) -> Result<Marking, Problem> {
     let mut reader = Reader::new(visit.language, visit.typed.clone());
     read_into(&mut reader, &mut marking);
     reader.check().map(|()| marking)
 }
 
 /// The marking that was chosen in a form that is shown again. It covers what was typed.
-pub(crate) fn chosen(visit: &Visit) -> HighestMarking {
+pub(crate) fn chosen(visit: &RequestContext) -> HighestMarking {
     let Ok(tier) = visit.typed(TIER).parse() else { return HighestMarking::default() };
     let mut marking = Marking::originator_only(tier);
     read_into(&mut Reader::new(visit.language, visit.typed.clone()), &mut marking);

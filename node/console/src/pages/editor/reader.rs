@@ -6,8 +6,8 @@ use super::lines::{self, Line};
 use crate::fields::Fields;
 use crate::language::Language;
 use crate::problem::{FormError, Problem, invalid_field};
+use crate::request_context::is_within;
 use crate::texts::texts;
-use crate::visit::is_within;
 
 texts! { struct Words {
     choose: "Select one of these options.", "Sélectionnez l’une de ces options.";

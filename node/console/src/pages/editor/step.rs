@@ -14,8 +14,8 @@ use super::merge::SEEN;
 use super::reader::{REMOVE, Reader};
 use crate::language::Language;
 use crate::parts::{Cell, Choice, Tone};
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     completed: "Completed", "Terminé";
@@ -75,7 +75,7 @@ impl State {
 
 /// What fields offer besides the draft's own values. Each list is filled only for the page that needs it.
 pub(crate) struct Context<'a> {
-    pub(crate) visit: &'a Visit,
+    pub(crate) visit: &'a RequestContext,
     pub(crate) parties: Vec<MemberId>,
     pub(crate) incidents: Vec<Record>,
     /// The attacks that listed entries name.

@@ -16,9 +16,9 @@ use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::parts::{Confirm, Form, Item, Section, field_id};
 use crate::problem::{Problem, invalid_field};
+use crate::request_context::{RequestContext, is_within};
 use crate::roster;
 use crate::texts::{fill, texts};
-use crate::visit::{Visit, is_within};
 
 texts! { pub(crate) struct Words {
     sentence: "the draft is saved in your ministry. No other state can see it.", "le projet est enregistré dans votre ministère. Aucun autre État n’y a accès.";
@@ -76,11 +76,11 @@ struct Part {
 
 impl StepForm {
     /// The form that creates a draft.
-    pub(crate) fn first(visit: &Visit, intro: String, groups: Vec<Group>) -> Self {
+    pub(crate) fn first(visit: &RequestContext, intro: String, groups: Vec<Group>) -> Self {
         Self::new(visit, intro, Merged::of(groups, &visit.typed, false), Words::of(visit.language).sentence)
     }
 
-    fn new(visit: &Visit, intro: String, merged: Merged, sentence: &str) -> Self {
+    fn new(visit: &RequestContext, intro: String, merged: Merged, sentence: &str) -> Self {
         let words = Words::of(visit.language);
         let theirs = |Conflict { group, label, stored, .. }| {
             let label = if group.is_empty() { label } else { format!("{group} – {label}") };
@@ -112,7 +112,7 @@ impl StepForm {
     }
 }
 
-fn parts(visit: &Visit, groups: Vec<Group>) -> Vec<Part> {
+fn parts(visit: &RequestContext, groups: Vec<Group>) -> Vec<Part> {
     let (beginnings, mut groups): (Vec<_>, Vec<_>) = groups.into_iter().partition(|group| group.begins_new.is_some());
     for beginning in beginnings {
         if let Some(new) = groups.iter_mut().rfind(|group| group.list == beginning.begins_new) {
@@ -138,7 +138,7 @@ fn address_of<T: Draft>(record: &Record, step: Option<&Step<T>>) -> String {
 }
 
 /// Opens a step of a record that was just created, or else its task list.
-pub(crate) fn created<T: Draft>(visit: &Visit, record: &Record, step: Option<&Step<T>>) -> Done {
+pub(crate) fn created<T: Draft>(visit: &RequestContext, record: &Record, step: Option<&Step<T>>) -> Done {
     let message = fill(Words::of(visit.language).created, &[&visit.language.record_title(record)]);
     Done::new(address_of(record, step), message).marked(&record.banner)
 }
@@ -178,7 +178,11 @@ pub(crate) struct Edited<T> {
 
 impl<'a, T: Draft> StepPage<'a, T> {
     /// `None` if the task list is to be shown instead. A form that was sent is shown again even if it can no longer be saved.
-    pub(crate) async fn open(visit: &'a Visit, record: &'a Record, stored: &'a T) -> Result<Option<Self>, Problem> {
+    pub(crate) async fn open(
+        visit: &'a RequestContext,
+        record: &'a Record,
+        stored: &'a T,
+    ) -> Result<Option<Self>, Problem> {
         let name = visit.carried(PAGE);
         if name.is_empty() || (visit.typed.is_empty() && !is_editable(record)) {
             return Ok(None);

@@ -9,8 +9,8 @@ use crate::marking::HighestMarking;
 use crate::page::PageContent;
 use crate::parts::{Cell, TaskRow};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     caption: "Edit the draft", "Modifier le projet";
@@ -60,7 +60,7 @@ pub(crate) fn share_warning(language: Language, record: &Record) -> Option<Cell>
 
 /// `common`: the passages for publication that the secret parts have too. `next`: links to what follows the writing.
 pub(crate) fn show<T: Draft>(
-    visit: &Visit,
+    visit: &RequestContext,
     record: &Record,
     draft: &T,
     common: Vec<String>,

@@ -16,8 +16,8 @@ use crate::pages::editor::{correction, step_page};
 use crate::pages::record_page::own_evidence;
 use crate::parts::{Cell, Choice, CompleteForm, Confirm, Item, Search};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { pub(super) struct Words {
     title: "Attach or detach", "Rattacher ou détacher";
@@ -53,11 +53,11 @@ struct Attach {
 }
 
 /// The ticked targets. With one more than a reference can have, the node refuses them.
-fn ticked(visit: &Visit, name: &str) -> BTreeSet<LinkTarget> {
+fn ticked(visit: &RequestContext, name: &str) -> BTreeSet<LinkTarget> {
     visit.typed.all(name).filter_map(|link| link.parse().ok()).take(Proposal::MAX_ITEMS + 1).collect()
 }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let (record, evidence) = own_evidence(visit).await?;
     if !is_editable(&record) {
@@ -98,7 +98,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
 }
 
 /// Only what was ticked changes, so a colleague's changes since the page was opened stay.
-pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let (language, (record, mut evidence)) = (visit.language, own_evidence(visit).await?);
     let (before, removed) = (evidence.links.clone(), ticked(visit, REMOVE));
     let added = Vec::from_iter(ticked(visit, ADD).into_iter().filter(|link| !before.contains(link)));

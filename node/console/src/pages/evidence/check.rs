@@ -14,8 +14,8 @@ use crate::pages::proposals::record::record_of;
 use crate::pages::record_page::{RecordPage, page_of};
 use crate::parts::{Cell, Confirm, Fact, Field, Form, Tone};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::texts;
-use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Check a file", "Vérifier un fichier";
@@ -64,7 +64,7 @@ fn registered(record: &Record) -> Option<(Hex32, Option<u64>)> {
     Some((sources.sha256?, sources.bytes.map(|bytes| bytes.get())))
 }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let words = Words::of(visit.language);
     let record = record_of(visit).await?;
     if record.kind != RecordKind::Evidence {
@@ -87,7 +87,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     Ok(content.caption(&name).breadcrumbs(vec![(name, page_of(&record))]))
 }
 
-pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let words = Words::of(visit.language);
     let labels = new::Words::of(visit.language);
     let record = record_of(visit).await?;

@@ -9,8 +9,8 @@ use crate::page::{Done, PageContent};
 use crate::pages::record_page::{RecordPage, own_evidence};
 use crate::parts::{Cell, CompleteForm, Confirm};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     title: "The provider’s conditions", "Conditions du fournisseur";
@@ -41,7 +41,7 @@ pub(super) fn title(language: Language) -> &'static str {
 }
 
 /// With `?remove=N`, the form removes that condition.
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words, (record, _)) = (visit.language, Words::of(visit.language), own_evidence(visit).await?);
     let in_force = Vec::from_iter(record.cautions.iter().filter_map(|caution| match &caution.code {
         Some(CautionCode::Condition { number, text, .. }) => Some((number.to_string(), text)),
@@ -67,7 +67,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     Ok(page.below(visit, words.title, &record).await?.warning_of(language, &record.cautions))
 }
 
-pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let change = match visit.typed("remove").parse() {
         Ok(number) => ConditionChange::Remove(number, visit.typed("reason").to_owned()),
         Err(_) => ConditionChange::Add(visit.typed("add").to_owned()),

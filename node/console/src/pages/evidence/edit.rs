@@ -5,9 +5,9 @@ use crate::pages::editor::step_page::StepPage;
 use crate::pages::editor::task_list;
 use crate::pages::record_page::own_evidence;
 use crate::problem::Problem;
-use crate::visit::Visit;
+use crate::request_context::RequestContext;
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (record, evidence) = own_evidence(visit).await?;
     let content = match StepPage::open(visit, &record, &*evidence).await? {
         Some(page) => page.show()?,
@@ -16,7 +16,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     content.with_undecided(visit, &record.id).await
 }
 
-pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let (record, evidence) = own_evidence(visit).await?;
     let page = StepPage::open(visit, &record, &*evidence).await?.ok_or(Problem::Missing)?;
     Box::pin(page.save(page.read()?)).await

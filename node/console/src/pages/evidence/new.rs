@@ -13,8 +13,8 @@ use crate::page::{Done, PageContent};
 use crate::pages::editor::marking;
 use crate::parts::{Choice, Choices, Confirm, Field, Form, Item, Section};
 use crate::problem::{Problem, invalid_field};
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { pub(super) struct Words {
     intro: "The file is never uploaded. You register a description and the file’s fingerprint, which lets anyone check later that it has not been altered.", "Le fichier n’est jamais transmis. Vous enregistrez une description et l’empreinte du fichier, qui permettra de vérifier plus tard qu’il n’a pas été altéré.";
@@ -62,7 +62,7 @@ struct Page {
 }
 
 /// What the evidence is added to, and the marking with which it begins.
-async fn beginning(visit: &Visit) -> Result<(Option<Target>, Marking), Problem> {
+async fn beginning(visit: &RequestContext) -> Result<(Option<Target>, Marking), Problem> {
     if visit.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
@@ -79,7 +79,7 @@ async fn beginning(visit: &Visit) -> Result<(Option<Target>, Marking), Problem> 
     Ok((target, marking))
 }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let (labels, (target, marking)) = (form::Words::of(language), beginning(visit).await?);
     let materials = MATERIALS.map(|code| Choice::new(code, language.term("material", code)));
@@ -110,7 +110,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     Ok(content.caption(&cell.text).breadcrumbs(vec![(cell.text, cell.to)]))
 }
 
-pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let words = Words::of(visit.language);
     let (target, marking) = beginning(visit).await?;
     let evidence = evidence(visit, target, marking)?;
@@ -119,7 +119,7 @@ pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
     Ok(Done::new(format!("/evidence/{}", created.id), message).marked(&created.banner))
 }
 
-fn evidence(visit: &Visit, target: Option<Target>, marking: Marking) -> Result<Evidence, Problem> {
+fn evidence(visit: &RequestContext, target: Option<Target>, marking: Marking) -> Result<Evidence, Problem> {
     let words = Words::of(visit.language);
     let text = |name: &str| Some(visit.typed(name).to_owned()).filter(|text| !text.is_empty());
     let file_name = text("file_name").map(|name| name.chars().take(Proposal::TITLE_MAX_CHARS).collect());

@@ -13,8 +13,8 @@ use crate::pages::editor::task_list::is_editable;
 use crate::pages::related;
 use crate::parts::{Listing, Search};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     intro: "A reference describes a piece of evidence. The material itself stays with whoever holds it.",
@@ -44,7 +44,7 @@ struct Register {
 }
 
 /// With a target in the address, it lists the references that can be attached to that.
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let title = visit.searched().to_owned();
     let mut filter = RecordFilter { title, ..RecordFilter::of_kind(RecordKind::Evidence) };

@@ -17,8 +17,8 @@ use crate::pages::proposals::share;
 use crate::pages::{record_actions, related};
 use crate::parts::{Actions, Cell, CompleteForm, Fact, Item};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     caption: "Evidence reference", "Référence de preuve";
@@ -57,7 +57,7 @@ struct One {
     change_marking: Cell,
 }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let record = record_of(visit).await?;
     if record.kind != RecordKind::Evidence {
@@ -102,7 +102,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     Box::pin(content.warning_of(language, &record.cautions).with_undecided(visit, record.id)).await
 }
 
-pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     share::ask(visit, format!("/evidence/{}", visit.id("id"))).await
 }
 

@@ -11,8 +11,8 @@ use crate::marking::HighestMarking;
 use crate::pages::record_page::{address_of, name_of};
 use crate::parts::Cell;
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::texts;
-use crate::visit::Visit;
 
 texts! { struct Words {
     no_entry: "no entry has this number", "aucune inscription ne porte ce numéro";
@@ -35,7 +35,7 @@ pub(super) struct Target {
 
 impl Target {
     /// The targets of these links, in their order. No record is opened.
-    pub(super) async fn of(visit: &Visit, links: Vec<LinkTarget>) -> Result<Vec<Self>, Problem> {
+    pub(super) async fn of(visit: &RequestContext, links: Vec<LinkTarget>) -> Result<Vec<Self>, Problem> {
         let (language, words, node) = (visit.language, Words::of(visit.language), visit.node());
         let (mut records, mut entries) = (Vec::new(), Vec::new());
         for link in &links {
@@ -66,7 +66,7 @@ impl Target {
     }
 
     /// The available target with this number. `None` for an empty text.
-    pub(super) async fn named(visit: &Visit, number: &str) -> Result<Option<Self>, Problem> {
+    pub(super) async fn named(visit: &RequestContext, number: &str) -> Result<Option<Self>, Problem> {
         if number.is_empty() {
             return Ok(None);
         }
@@ -80,7 +80,7 @@ pub(super) fn marking(targets: &[Target]) -> HighestMarking {
 }
 
 /// The first entries, proposals and incidents with this name, title or number.
-pub(super) async fn search(visit: &Visit, text: &str) -> Result<Vec<LinkTarget>, Problem> {
+pub(super) async fn search(visit: &RequestContext, text: &str) -> Result<Vec<LinkTarget>, Problem> {
     if text.is_empty() {
         return Ok(Vec::new());
     }

@@ -6,8 +6,8 @@ use comity_client::answer::{Gap, GapFilter};
 use super::found;
 use crate::language::Language;
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::texts;
-use crate::visit::Visit;
 
 texts! { pub(super) struct Words {
     draft: "Draft proposals", "Rédiger des propositions";
@@ -125,12 +125,12 @@ impl Batch {
         }
     }
 
-    pub(super) fn at(visit: &Visit) -> Result<Self, Problem> {
+    pub(super) fn at(visit: &RequestContext) -> Result<Self, Problem> {
         Self::ALL.into_iter().find(|batch| batch.path() == visit.path).ok_or(Problem::Missing)
     }
 
     /// The gaps that match, and that this batch can close now.
-    pub(super) async fn gaps(self, visit: &Visit, filter: &GapFilter) -> Result<Vec<(Gap, GapStep)>, Problem> {
+    pub(super) async fn gaps(self, visit: &RequestContext, filter: &GapFilter) -> Result<Vec<(Gap, GapStep)>, Problem> {
         let (mut gaps, _) = found::read(visit, filter).await?;
         gaps.retain(|(_, step)| self == Self::Dismiss || Self::of(*step) == Some(self));
         Ok(gaps)

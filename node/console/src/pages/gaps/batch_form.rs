@@ -19,8 +19,8 @@ use crate::pages::batches::selection::{Check, Choose, IDS, Selection};
 use crate::pages::list_work::{GAPS_PATH, gaps_link};
 use crate::parts::Confirm;
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::fill;
-use crate::visit::Visit;
 
 pub(super) const fn page(batch: Batch, call: &'static Rpc) -> Page {
     Page {
@@ -37,7 +37,7 @@ fn tick_of(gap: &Gap) -> String {
     format!("{}_{}", gap.id, text_or_empty(gap.since))
 }
 
-async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (batch, selection) = (Batch::at(visit)?, Selection::of(visit));
     if selection.is_confirmed {
         return check(visit, batch, &selection).await;
@@ -65,7 +65,7 @@ async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     Ok(PageContent::new(title, HighestMarking::default(), &page)?.breadcrumbs(vec![gaps_link(visit.language)]))
 }
 
-async fn check(visit: &Visit, batch: Batch, selection: &Selection<'_>) -> Result<PageContent, Problem> {
+async fn check(visit: &RequestContext, batch: Batch, selection: &Selection<'_>) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let mut gaps = batch.gaps(visit, &GapFilter::default()).await?;
     gaps.retain(|(gap, _)| selection.offered.contains(tick_of(gap).as_str()));
@@ -84,7 +84,7 @@ async fn check(visit: &Visit, batch: Batch, selection: &Selection<'_>) -> Result
     Ok(PageContent::new(title, HighestMarking::default(), &page)?.breadcrumbs(vec![gaps_link(language)]))
 }
 
-async fn send(visit: &Visit) -> Result<Done, Problem> {
+async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let (words, batch, selection) = (Words::of(visit.language), Batch::at(visit)?, Selection::of(visit));
     selection.ensure_fits(visit.language)?;
     if !selection.is_confirmed {
@@ -111,7 +111,7 @@ async fn send(visit: &Visit) -> Result<Done, Problem> {
     }
 }
 
-async fn end_measures(visit: &Visit, gaps: &[Gap]) -> Result<Done, Problem> {
+async fn end_measures(visit: &RequestContext, gaps: &[Gap]) -> Result<Done, Problem> {
     let typed = drafts::typed_date(visit, "ended")?;
     let days = BTreeMap::from_iter(gaps.iter().filter_map(|gap| gap.entry.clone().zip(typed.or(gap.since))));
     let mut ends = Vec::new();

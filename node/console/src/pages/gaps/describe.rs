@@ -11,8 +11,8 @@ use crate::gist::Excerpt;
 use crate::language::Language;
 use crate::pages::list_work::gap_address;
 use crate::parts::{Cell, Table, Tone};
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { pub(super) struct Words {
     gaps: "Gaps", "Lacunes";
@@ -83,13 +83,13 @@ texts! { pub(super) struct Words {
 const NAMES_MAX_CHARS: usize = 200;
 
 /// A table of gaps. `tick` adds a checkbox to the name of a gap.
-pub(super) fn table(visit: &Visit, gaps: &[(Gap, GapStep)], tick: impl Fn(Cell, &Gap) -> Cell) -> Table {
+pub(super) fn table(visit: &RequestContext, gaps: &[(Gap, GapStep)], tick: impl Fn(Cell, &Gap) -> Cell) -> Table {
     with_rows(visit.language, gaps.iter().map(|(gap, next)| row(visit, gap, *next, &tick)).collect())
 }
 
 /// A table with one row for equal changes. `address` leads from the first of them to the form for all.
 pub(super) fn table_by_change(
-    visit: &Visit,
+    visit: &RequestContext,
     gaps: &[(Gap, GapStep)],
     address: impl Fn(&Gap, GapStep) -> String,
 ) -> Table {
@@ -114,7 +114,7 @@ fn with_rows(language: Language, rows: Vec<Vec<Cell>>) -> Table {
     Table::new(language, words.gaps, &[words.who, words.what, words.next], rows)
 }
 
-fn row(visit: &Visit, gap: &Gap, next: GapStep, tick: impl Fn(Cell, &Gap) -> Cell) -> Vec<Cell> {
+fn row(visit: &RequestContext, gap: &Gap, next: GapStep, tick: impl Fn(Cell, &Gap) -> Cell) -> Vec<Cell> {
     let language = visit.language;
     let to = if visit.person.role == Role::Operator { gap_address(&gap.id) } else { String::new() };
     let who = Cell::link(subject(language, gap.kind, &gap.subject), to).note(text_or_empty(gap.entry.as_ref()));

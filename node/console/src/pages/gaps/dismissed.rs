@@ -13,8 +13,8 @@ use crate::page::{Done, PageContent};
 use crate::pages::list_work::{ListingsPage, gap_address, gaps_link};
 use crate::parts::{Cell, CompleteForm, Confirm, FormPage, Table};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Dismissed gaps", "Lacunes classées sans suite";
@@ -37,7 +37,7 @@ pub(super) fn title(language: Language) -> &'static str {
     Words::of(language).title
 }
 
-pub(super) async fn list(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words, labels) = (visit.language, Words::of(visit.language), describe::Words::of(visit.language));
     let rows = GapJudgement::dismissed(visit.node()).await?.into_iter().map(|gap| {
         let to = if visit.person.role == Role::Operator { format!("{PATH}/{}", gap.id) } else { String::new() };
@@ -53,7 +53,7 @@ pub(super) async fn list(visit: &Visit) -> Result<PageContent, Problem> {
     PageContent::new(words.title, HighestMarking::default(), &page)
 }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words, id) = (visit.language, Words::of(visit.language), visit.parsed_id::<GapId>("gap")?);
     let gap =
         GapJudgement::dismissed(visit.node()).await?.into_iter().find(|it| it.id == id).ok_or(Problem::Missing)?;
@@ -65,7 +65,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     Ok(PageContent::new(title, HighestMarking::default(), &page)?.breadcrumbs(above))
 }
 
-pub(super) async fn reopen(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn reopen(visit: &RequestContext) -> Result<Done, Problem> {
     let words = Words::of(visit.language);
     match GapJudgement::reopen(visit.node(), visit.parsed_id("gap")?, visit.typed("because")).await {
         Err(error) if error.code() == Some(StatusCode::NotFound) => Err(Problem::field("because", words.gone)),

@@ -18,8 +18,8 @@ use crate::pages::list::attach;
 use crate::pages::list_work::{gap_address, gaps_link};
 use crate::parts::{Cell, Choice, Item, Table};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     tier: "Classification of the draft", "Niveau de classification du projet";
@@ -59,7 +59,7 @@ const LEGAL_ACT: &str = "together.legal_act";
 const FROM: &str = "together.from";
 const IMPOSES: &str = "together.imposes";
 
-pub(super) fn tier_field(visit: &Visit) -> Item {
+pub(super) fn tier_field(visit: &RequestContext) -> Item {
     let tiers = Tier::ALL.map(|tier| Choice::new(tier.as_str(), visit.language.term("tier", tier.as_str())));
     let mut field = visit.choices(TIER, Words::of(visit.language).tier, tiers.into());
     // The first step of a batch sends a form without this field.
@@ -73,13 +73,13 @@ pub(super) fn not_drafted(language: Language) -> &'static str {
     Words::of(language).not_amended
 }
 
-pub(super) fn typed_marking(visit: &Visit) -> Result<Marking, Problem> {
+pub(super) fn typed_marking(visit: &RequestContext) -> Result<Marking, Problem> {
     let tier = visit.typed(TIER).parse().map_err(|_| Problem::field(TIER, Words::of(visit.language).choose))?;
     Ok(Marking::originator_only(tier))
 }
 
 /// The fields for the parts of a measure that a list may lack.
-pub(super) fn measure_fields(visit: &Visit) -> Vec<Item> {
+pub(super) fn measure_fields(visit: &RequestContext) -> Vec<Item> {
     let words = Words::of(visit.language);
     vec![
         visit.field(LEGAL_ACT, words.legal_act).hint(words.only_if).into(),
@@ -89,12 +89,12 @@ pub(super) fn measure_fields(visit: &Visit) -> Vec<Item> {
 }
 
 /// The date in a field that may be empty.
-pub(super) fn typed_date(visit: &Visit, name: &str) -> Result<Option<PartialDate>, Problem> {
+pub(super) fn typed_date(visit: &RequestContext, name: &str) -> Result<Option<PartialDate>, Problem> {
     let typed = Some(visit.typed(name)).filter(|text| !text.is_empty());
     typed.map(|text| visit.language.read_date(text).map_err(|why| Problem::field(name, why))).transpose()
 }
 
-pub(super) async fn create(visit: &Visit, batch: Batch, gaps: &[Gap]) -> Result<Done, Problem> {
+pub(super) async fn create(visit: &RequestContext, batch: Batch, gaps: &[Gap]) -> Result<Done, Problem> {
     let (node, replaces) = (visit.node(), batch == Batch::Replace);
     let marking = matches!(batch, Batch::Draft | Batch::Amend).then(|| typed_marking(visit)).transpose()?;
     let given = GivenParts {

@@ -8,7 +8,7 @@ use comity_core::list::EntryId;
 use futures::try_join;
 
 use crate::problem::Problem;
-use crate::visit::Visit;
+use crate::request_context::RequestContext;
 
 /// The names after `?` that select gaps by their kind, by their id and by a programme.
 pub(in crate::pages) const KIND: &str = "kind";
@@ -18,7 +18,7 @@ pub(super) const LIKE: &str = "like";
 pub(super) const PROGRAMME: &str = "programme";
 
 /// The gaps that the values after `?` select.
-pub(in crate::pages) fn asked(visit: &Visit) -> Result<GapFilter, Problem> {
+pub(in crate::pages) fn asked(visit: &RequestContext) -> Result<GapFilter, Problem> {
     fn parsed<T: std::str::FromStr>(text: &str) -> Result<Vec<T>, Problem> {
         [text].into_iter().filter(|it| !it.is_empty()).map(|it| it.parse().map_err(|_| Problem::Missing)).collect()
     }
@@ -33,7 +33,7 @@ pub(in crate::pages) fn asked(visit: &Visit) -> Result<GapFilter, Problem> {
 
 /// The gaps that match, each with this state's next step, and what the steps depend on.
 pub(in crate::pages) async fn read(
-    visit: &Visit,
+    visit: &RequestContext,
     filter: &GapFilter,
 ) -> Result<(Vec<(Gap, GapStep)>, GapSteps), Problem> {
     let (found, steps) = try_join!(Box::pin(Gaps::all(visit.node(), filter)), Box::pin(GapSteps::get(visit.node())))?;
@@ -43,7 +43,7 @@ pub(in crate::pages) async fn read(
 }
 
 /// The entries with one of the [`asked`] gaps that a review or a delisting closes.
-pub(in crate::pages) async fn entries_to_review(visit: &Visit) -> Result<BTreeSet<EntryId>, Problem> {
+pub(in crate::pages) async fn entries_to_review(visit: &RequestContext) -> Result<BTreeSet<EntryId>, Problem> {
     let (gaps, _) = read(visit, &asked(visit)?).await?;
     Ok(gaps.into_iter().filter(|(_, step)| *step == GapStep::Review).filter_map(|(gap, _)| gap.entry).collect())
 }

@@ -14,8 +14,8 @@ use crate::page::PageContent;
 use crate::pages::list_work::{GAPS_PATH, Sections, neighbours};
 use crate::parts::{Cell, Listing, Search};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::texts;
-use crate::visit::Visit;
 
 texts! { struct Words {
     intro: "A gap is a difference between the agreed list and the official lists that your ministry has imported. \
@@ -57,7 +57,7 @@ struct Group {
     actions: Vec<Cell>,
 }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words, filter) = (visit.language, Words::of(visit.language), found::asked(visit)?);
     let (mut gaps, steps) = found::read(visit, &filter).await?;
     let scope = ScopeVersion::get(visit.node(), 0).await?.scope().map_err(|_| Problem::NotMade)?;

@@ -10,8 +10,8 @@ use crate::page::PageContent;
 use crate::pages::list_work::{ListingsPage, gap_address, gaps_link};
 use crate::parts::{Cell, Table, Tone};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Your measures and your list", "Vos mesures et votre liste";
@@ -38,7 +38,7 @@ pub(super) fn title(language: Language) -> &'static str {
     Words::of(language).title
 }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let language = visit.language;
     let words = Words::of(language);
     let rows = ComparedMeasure::all(visit.node()).await?.into_iter().map(|measure| {
@@ -62,7 +62,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     Ok(PageContent::new(words.title, HighestMarking::default(), &page)?.breadcrumbs(vec![gaps_link(language)]))
 }
 
-fn result(visit: &Visit, measure: &ComparedMeasure) -> Cell {
+fn result(visit: &RequestContext, measure: &ComparedMeasure) -> Cell {
     let words = Words::of(visit.language);
     let (text, tone) = match (&measure.record, measure.gap) {
         _ if measure.is_dismissed => (words.dismissed, Tone::Neutral),

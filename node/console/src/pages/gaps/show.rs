@@ -13,9 +13,9 @@ use crate::pages::list_work::{gap_address, gaps_link};
 use crate::pages::proposals::official;
 use crate::parts::{Cell, CompleteForm, Confirm, Fact, Item};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::side_by_side::designation_facts;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     one: "{}: gap in the agreed list", "{} : lacune de la liste commune";
@@ -51,19 +51,19 @@ struct Show {
     ask: Option<CompleteForm>,
 }
 
-fn filter(visit: &Visit) -> Result<GapFilter, Problem> {
+fn filter(visit: &RequestContext) -> Result<GapFilter, Problem> {
     Ok(GapFilter { ids: vec![visit.parsed_id("gap")?], ..GapFilter::default() })
 }
 
 /// The gap in the address, its next step, and whether its subject has an undecided pair.
-async fn gap_of(visit: &Visit) -> Result<(Gap, GapStep, bool), Problem> {
+async fn gap_of(visit: &RequestContext) -> Result<(Gap, GapStep, bool), Problem> {
     let (mut gaps, steps) = found::read(visit, &filter(visit)?).await?;
     let (gap, step) = gaps.pop().ok_or(Problem::Missing)?;
     let has_pair = steps.undecided.pairs_of(&gap).next().is_some();
     Ok((gap, step, has_pair))
 }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words, labels) = (visit.language, Words::of(visit.language), describe::Words::of(visit.language));
     let (gap, step, has_pair) = gap_of(visit).await?;
     let records =
@@ -94,7 +94,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     Ok(PageContent::new(title, HighestMarking::default(), &page)?.breadcrumbs(vec![gaps_link(language)]))
 }
 
-pub(super) async fn draft(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn draft(visit: &RequestContext) -> Result<Done, Problem> {
     let words = Words::of(visit.language);
     let created = GapDrafts::create(visit.node(), &filter(visit)?, &drafts::typed_marking(visit)?).await?;
     for draft in created.drafts {

@@ -12,15 +12,15 @@ use crate::pages::editor::step::Draft as _;
 use crate::pages::editor::step_page::{StepForm, StepPage, created};
 use crate::pages::editor::{marking, task_list};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::texts;
-use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Report an incident", "Signaler un incident";
     intro: "A title, a date and a location are required. You can add attributions and sources afterwards.", "Le titre, la date et le lieu sont obligatoires. Vous pourrez ensuite ajouter les attributions et les sources.";
 } }
 
-pub(super) fn show_new(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) fn show_new(visit: &RequestContext) -> Result<PageContent, Problem> {
     let words = Words::of(visit.language);
     let mut inputs = form::facts(visit.language, None);
     inputs.push(marking::tier_input(visit.language, Tier::Restricted));
@@ -28,7 +28,7 @@ pub(super) fn show_new(visit: &Visit) -> Result<PageContent, Problem> {
     PageContent::new(words.title, marking::chosen(visit), &form)
 }
 
-pub(super) async fn create(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn create(visit: &RequestContext) -> Result<Done, Problem> {
     let mut reader = Reader::new(visit.language, visit.typed.clone());
     let mut marking = Marking::originator_only(Tier::Restricted);
     marking::read_tier(&mut reader, &mut marking);
@@ -39,7 +39,7 @@ pub(super) async fn create(visit: &Visit) -> Result<Done, Problem> {
     Ok(created(visit, &Record::create(visit.node(), &document, None).await?, Incident::STEPS.get(1)))
 }
 
-async fn own_incident(visit: &Visit) -> Result<(Record, Incident), Problem> {
+async fn own_incident(visit: &RequestContext) -> Result<(Record, Incident), Problem> {
     if visit.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
@@ -48,7 +48,7 @@ async fn own_incident(visit: &Visit) -> Result<(Record, Incident), Problem> {
     Ok((record, incident))
 }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (record, incident) = own_incident(visit).await?;
     let content = match StepPage::open(visit, &record, &incident).await? {
         Some(page) => page.show()?,
@@ -57,7 +57,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     content.with_undecided(visit, &record.id).await
 }
 
-pub(super) async fn replace(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn replace(visit: &RequestContext) -> Result<Done, Problem> {
     let (record, incident) = own_incident(visit).await?;
     let page = StepPage::open(visit, &record, &incident).await?.ok_or(Problem::Missing)?;
     Box::pin(page.save(page.read()?)).await

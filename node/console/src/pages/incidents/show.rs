@@ -17,8 +17,8 @@ use crate::pages::proposals::share;
 use crate::pages::{record_actions, related};
 use crate::parts::{Actions, Cell, CompleteForm, Fact, Item, Table, Tone};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     caption: "Incident", "Incident";
@@ -75,7 +75,7 @@ pub(super) fn status(language: Language, record: &Record) -> Cell {
     }
 }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let record = Record::get(visit.node(), visit.parsed_id("id")?).await?;
     if record.kind != RecordKind::Incident {
@@ -136,7 +136,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     content.caption(words.caption).status(status(language, &record)).with_undecided(visit, &record.id).await
 }
 
-pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     share::ask(visit, format!("/incidents/{}", visit.id("id"))).await
 }
 

@@ -9,9 +9,9 @@ use crate::pages::editor::marking;
 use crate::pages::record_page::{self, RecordPage};
 use crate::parts::{Choice, CompleteForm, Confirm, Item};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 /// The most records that can be ticked.
 const CHOICES_MAX: usize = 200;
@@ -38,12 +38,12 @@ texts! { struct Words {
     not_named: "Its marking does not name the requester.", "Son marquage ne désigne pas le demandeur.";
 } }
 
-async fn received(visit: &Visit) -> Result<Record, Problem> {
+async fn received(visit: &RequestContext) -> Result<Record, Problem> {
     let found = InquiryStatus::list(visit.node(), Some(visit.parsed_id("id")?)).await?.pop();
     found.map(|it| it.record).filter(|record| record.originator != visit.person.member).ok_or(Problem::Missing)
 }
 
-pub(super) async fn answer_form(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn answer_form(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (words, inquiry) = (Words::of(visit.language), received(visit).await?);
     let mut own = InquiryStatus::fitting_records(visit.node(), inquiry.id).await?;
     own.retain(|record| record.originator == visit.person.member);
@@ -67,7 +67,7 @@ pub(super) async fn answer_form(visit: &Visit) -> Result<PageContent, Problem> {
 }
 
 /// Each record with what the asker would see of it.
-async fn choices(visit: &Visit, own: &[Record], asker: MemberId) -> Result<Vec<Choice>, Problem> {
+async fn choices(visit: &RequestContext, own: &[Record], asker: MemberId) -> Result<Vec<Choice>, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let named = own.iter().filter(|record| record.marking().is_some_and(|it| it.releasable_to.contains(&asker)));
     let share =
@@ -93,12 +93,12 @@ async fn choices(visit: &Visit, own: &[Record], asker: MemberId) -> Result<Vec<C
     Ok(own.iter().map(choice).collect())
 }
 
-pub(super) async fn decline_form(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn decline_form(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (words, inquiry) = (Words::of(visit.language), received(visit).await?);
     form(visit, &inquiry, words.decline_lead, Vec::new()).below(visit, words.decline, &inquiry).await
 }
 
-fn form(visit: &Visit, inquiry: &Record, lead: &str, items: Vec<Item>) -> RecordPage {
+fn form(visit: &RequestContext, inquiry: &Record, lead: &str, items: Vec<Item>) -> RecordPage {
     let language = visit.language;
     let sentence = fill(Words::of(language).sentence, &[&language.to_state(inquiry.originator.as_str())]);
     let confirm = Confirm::new(language, sentence, record_page::Words::of(language).request_approval);
@@ -106,15 +106,15 @@ fn form(visit: &Visit, inquiry: &Record, lead: &str, items: Vec<Item>) -> Record
     RecordPage { lead: lead.to_owned(), form: Some(form), ..RecordPage::default() }
 }
 
-fn typed_numbers(visit: &Visit) -> impl Iterator<Item = &str> {
+fn typed_numbers(visit: &RequestContext) -> impl Iterator<Item = &str> {
     visit.typed("others").split(|c: char| c.is_whitespace() || c == ',' || c == ';').filter(|text| !text.is_empty())
 }
 
-fn own_id(visit: &Visit, text: &str) -> Option<RecordId> {
+fn own_id(visit: &RequestContext, text: &str) -> Option<RecordId> {
     text.to_uppercase().parse().ok().filter(|id: &RecordId| id.originator() == visit.person.member)
 }
 
-pub(super) async fn answer(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn answer(visit: &RequestContext) -> Result<Done, Problem> {
     let words = Words::of(visit.language);
     let own = |text: &str| own_id(visit, text).ok_or_else(|| Problem::field("others", fill(words.not_own, &[text])));
     let records: Vec<RecordId> =
@@ -126,7 +126,7 @@ pub(super) async fn answer(visit: &Visit) -> Result<Done, Problem> {
 }
 
 /// `None` declines.
-pub(super) async fn send(visit: &Visit, records: Option<&[RecordId]>) -> Result<Done, Problem> {
+pub(super) async fn send(visit: &RequestContext, records: Option<&[RecordId]>) -> Result<Done, Problem> {
     let (id, etag) = (visit.parsed_id("id")?, visit.typed("etag").parse().map_err(|_| Problem::Missing)?);
     let approval = InquiryStatus::reply(visit.node(), (id, Some(etag)), records).await?;
     // There is no signed command for sharing.

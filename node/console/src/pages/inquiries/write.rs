@@ -17,8 +17,8 @@ use crate::pages::proposals::share;
 use crate::pages::record_page::for_operator;
 use crate::parts::Choice;
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::texts;
-use crate::visit::Visit;
 use crate::{inquiry_facts, roster, time_zone};
 
 texts! { struct Words {
@@ -124,7 +124,7 @@ fn not_past(language: Language, due: Date) -> Result<Date, &'static str> {
     if due < today { Err(Words::of(language).past) } else { Ok(due) }
 }
 
-pub(super) async fn show_new(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show_new(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let attack = Group::titled(words.new, "", occurrence::cited(language, "incidents[new]", None));
     let marked = marking::groups(language, &roster::others(visit).await?, &Marking::originator_only(Tier::Restricted));
@@ -133,7 +133,7 @@ pub(super) async fn show_new(visit: &Visit) -> Result<PageContent, Problem> {
     PageContent::new(words.title, marking::chosen(visit), &StepForm::first(visit, words.intro.to_owned(), groups))
 }
 
-pub(super) async fn create(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn create(visit: &RequestContext) -> Result<Done, Problem> {
     let mut reader = Reader::new(visit.language, visit.typed.clone());
     let mut inquiry = read(&mut reader, Marking::originator_only(Tier::Restricted));
     marking::read_into(&mut reader, &mut inquiry.marking);
@@ -143,13 +143,13 @@ pub(super) async fn create(visit: &Visit) -> Result<Done, Problem> {
     Ok(Done { to: format!("/inquiries/{}", record.id), ..created::<Inquiry>(visit, &record, None) })
 }
 
-async fn own(visit: &Visit) -> Result<(Record, Inquiry), Problem> {
+async fn own(visit: &RequestContext) -> Result<(Record, Inquiry), Problem> {
     let record = for_operator(visit).await?;
     let Ok(Document::Inquiry(inquiry)) = record.own_document() else { return Err(Problem::Missing) };
     Ok((record, inquiry))
 }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (record, inquiry) = own(visit).await?;
     let content = match StepPage::open(visit, &record, &inquiry).await? {
         Some(page) => page.show()?,
@@ -158,13 +158,13 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     content.with_undecided(visit, &record.id).await
 }
 
-pub(super) async fn replace(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn replace(visit: &RequestContext) -> Result<Done, Problem> {
     let (record, inquiry) = own(visit).await?;
     let page = StepPage::open(visit, &record, &inquiry).await?.ok_or(Problem::Missing)?;
     Box::pin(page.save(page.read()?)).await
 }
 
-pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     not_past(visit.language, own(visit).await?.1.due).map_err(|why| Problem::field("parties", why))?;
     share::ask(visit, visit.path.clone()).await
 }

@@ -11,9 +11,9 @@ use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::parts::{Choice, CompleteForm, Confirm, FormPage, Item};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Add a measure against {}", "Ajouter une mesure visant {}";
@@ -38,7 +38,7 @@ const SEARCHED_MAX: usize = 50;
 /// The most frequent measures.
 const USUAL: [&str; 3] = ["asset_freeze", "travel_ban", "funds_ban"];
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     if visit.person.role != Role::Operator {
         return Err(Problem::OtherRole);
@@ -56,7 +56,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
 }
 
 /// The fields of a measure that do not depend on its subject. The kinds that are `sought` come first, and are ticked.
-pub(in crate::pages) fn fields(visit: &Visit, sought: &[&str], programme: String) -> Vec<Item> {
+pub(in crate::pages) fn fields(visit: &RequestContext, sought: &[&str], programme: String) -> Vec<Item> {
     let words = Words::of(visit.language);
     vec![
         visit.choices("measure.imposes", words.imposes, kinds(visit.language, sought)).many().into(),
@@ -84,7 +84,7 @@ pub(in crate::pages) fn kinds(language: Language, sought: &[&str]) -> Vec<Choice
 }
 
 /// The programme that this state has named before, on these entries or on one of the first of the list. Empty if there is none.
-pub(in crate::pages) async fn programme(visit: &Visit, entries: &[Entry]) -> Result<String, Problem> {
+pub(in crate::pages) async fn programme(visit: &RequestContext, entries: &[Entry]) -> Result<String, Problem> {
     let own = |entry: &Entry| {
         let measure = entry.measures.iter().rfind(|measure| measure.member == visit.person.member);
         measure.map(|measure| measure.programme.clone())
@@ -96,7 +96,7 @@ pub(in crate::pages) async fn programme(visit: &Visit, entries: &[Entry]) -> Res
     Ok(entries.iter().rev().find_map(own).unwrap_or_default())
 }
 
-pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let entry: EntryId = visit.parsed_id("id")?;
     let measure = typed_measure(visit)?;
     let approval = answer::measure::attach(visit.node(), &entry, &measure).await?;
@@ -104,7 +104,7 @@ pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
     signatures::deferred(visit, format!("/list/{entry}"), approval, is_asked).await
 }
 
-pub(in crate::pages) fn typed_measure(visit: &Visit) -> Result<Measure, Problem> {
+pub(in crate::pages) fn typed_measure(visit: &RequestContext) -> Result<Measure, Problem> {
     let date = |name: &str| visit.language.read_date(visit.typed(name)).map_err(|why| Problem::field(name, why));
     let optional = |name: &str| Some(visit.typed(name)).filter(|text| !text.is_empty()).map(str::to_owned);
     let imposes: Result<Vec<Slug>, _> = visit.typed.all("measure.imposes").map(str::parse).collect();

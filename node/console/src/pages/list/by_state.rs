@@ -12,8 +12,8 @@ use crate::marking::HighestMarking;
 use crate::page::PageContent;
 use crate::parts::NextPage;
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { pub(super) struct Words {
     title: "Who sanctions whom", "Qui sanctionne qui";
@@ -33,7 +33,7 @@ struct ByState {
     pages: NextPage,
 }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words, from) = (visit.language, Words::of(visit.language), visit.asked(NextPage::TOKEN));
     let (mut entries, token) = Entry::page(visit.node(), &EntryFilter::default(), StateTable::ROWS_MAX, from).await?;
     entries.sort_by_cached_key(|entry| plain(&entry.subject));

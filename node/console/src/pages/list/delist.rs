@@ -10,9 +10,9 @@ use crate::page::{Done, PageContent};
 use crate::pages::approvals::cautions::ballot_in_the_way;
 use crate::parts::{Choice, CompleteForm, Confirm, FormPage};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { pub(super) struct Words {
     title: "Propose to delist {}", "Proposer la radiation de {}";
@@ -35,7 +35,7 @@ texts! { pub(super) struct Words {
         "Une inscription radiée ne peut être annulée qu’après l’adoption de la version 4 des règles par les États.";
 } }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     if visit.person.role != Role::Operator {
         return Err(Problem::OtherRole);
@@ -77,7 +77,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     page.breadcrumbs(breadcrumbs(language, &entry)).with_undecided(visit, &entry.id).await
 }
 
-pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let words = Words::of(visit.language);
     let entry: EntryId = visit.parsed_id("id")?;
     let to = format!("/list/{entry}");
@@ -87,7 +87,7 @@ pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
 }
 
 /// Requests approval of a motion with the statement in the form. `to` is the next page.
-pub(super) async fn table_motion(visit: &Visit, to: String, motion: Motion) -> Result<Done, Problem> {
+pub(super) async fn table_motion(visit: &RequestContext, to: String, motion: Motion) -> Result<Done, Problem> {
     let (words, statement) = (Words::of(visit.language), visit.typed("statement").to_owned());
     if statement.is_empty() {
         return Err(Problem::field("statement", words.write));

@@ -14,9 +14,9 @@ use crate::page::{Done, PageContent};
 use crate::pages::tasks::tick;
 use crate::parts::{Cell, Choice, CompleteForm, Confirm, Item};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     title: "End a measure on {}", "Lever une mesure visant {}";
@@ -46,7 +46,7 @@ struct End {
     entry: EntryId,
 }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     if visit.person.role != Role::Operator {
         return Err(Problem::OtherRole);
@@ -59,7 +59,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     page.breadcrumbs(breadcrumbs(language, &entry)).with_undecided(visit, &entry.id).await
 }
 
-fn form(visit: &Visit, entry: &Entry) -> Option<CompleteForm> {
+fn form(visit: &RequestContext, entry: &Entry) -> Option<CompleteForm> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let own: Vec<&Measure> = entry.measures_of(visit.person.member).collect();
     let is_only = own.len() == 1;
@@ -81,7 +81,7 @@ fn form(visit: &Visit, entry: &Entry) -> Option<CompleteForm> {
         .then(|| CompleteForm::new(visit.form(), items, Confirm::new(language, words.sentence, words.send)))
 }
 
-pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let id: EntryId = visit.parsed_id("id")?;
     let measure: MeasureId = visit.typed("measure").parse().map_err(|_| Problem::field("measure", words.choose))?;

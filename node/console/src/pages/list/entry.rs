@@ -8,8 +8,8 @@ use super::words;
 use crate::language::Language;
 use crate::parts::{Cell, Tone};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::texts;
-use crate::visit::Visit;
 
 texts! { struct Words {
     listed: "Listed", "Inscrite";
@@ -56,7 +56,7 @@ pub(in crate::pages) fn breadcrumbs(language: Language, entry: &Entry) -> Vec<(S
 }
 
 /// The entry in the address.
-pub(super) async fn entry_of(visit: &Visit) -> Result<Entry, Problem> {
+pub(super) async fn entry_of(visit: &RequestContext) -> Result<Entry, Problem> {
     let id: EntryId = visit.parsed_id("id")?;
     Ok(Entry::get(visit.node(), &id).await?)
 }

@@ -13,8 +13,8 @@ use crate::page::{Done, PageContent};
 use crate::parts::{Choice, CompleteForm, Confirm, FormPage};
 use crate::problem::Problem;
 use crate::publications::publications;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Propose to erase earlier texts of {}", "Proposer l’effacement de textes antérieurs de {}";
@@ -41,7 +41,7 @@ texts! { struct Words {
 } }
 
 /// The entries that this one links to, so that an earlier link to one of their records is known to stay.
-async fn linked_entries(visit: &Visit, entry: &Entry) -> Result<EntryGraph, Problem> {
+async fn linked_entries(visit: &RequestContext, entry: &Entry) -> Result<EntryGraph, Problem> {
     let links = entry.text().map(|text| text.into_part().subject.links).unwrap_or_default();
     let ids = Vec::from_iter(links.iter().filter_map(Link::number));
     let linked = Entry::with_texts(visit.node(), &ids).await?;
@@ -49,7 +49,7 @@ async fn linked_entries(visit: &Visit, entry: &Entry) -> Result<EntryGraph, Prob
     Ok(EntryGraph::new(linked.iter().filter_map(part)))
 }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words, common) = (visit.language, Words::of(visit.language), delist::Words::of(visit.language));
     if visit.person.role != Role::Operator {
         return Err(Problem::OtherRole);
@@ -88,7 +88,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     page.breadcrumbs(breadcrumbs(language, &entry)).with_undecided(visit, &entry.id).await
 }
 
-pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let entry: EntryId = visit.parsed_id("id")?;
     let count = visit.typed("count").parse().map_err(|_| Problem::field("count", Words::of(visit.language).choose))?;
     delist::table_motion(visit, format!("/list/{entry}"), Motion::EraseTexts { entry, count }).await

@@ -7,9 +7,9 @@ use crate::language::Language;
 use crate::parts::{Cell, Change, Table};
 use crate::problem::Problem;
 use crate::publications::publications;
+use crate::request_context::RequestContext;
 use crate::text_change::TextChange;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     title: "History", "Historique";
@@ -30,7 +30,7 @@ texts! { struct Words {
 } }
 
 /// The history as a table, and the changes of the text.
-pub(super) async fn read(visit: &Visit, entry: &EntryId) -> Result<(Table, Vec<Change>), Problem> {
+pub(super) async fn read(visit: &RequestContext, entry: &EntryId) -> Result<(Table, Vec<Change>), Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let leaves = publications(visit, entry).await?;
     let mut texts = TextHistory::new(entry, &leaves);

@@ -14,9 +14,9 @@ use crate::pages::approvals::cautions::ballot_in_the_way;
 use crate::pages::list_work::pair_address;
 use crate::parts::{Cell, Choice, CompleteForm, Confirm, Item, Search};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::side_by_side::SideBySide;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Propose to merge {} and {}", "Proposer la fusion de {} et {}";
@@ -58,7 +58,7 @@ struct MergeWith {
 }
 
 /// Asks for the other entry.
-async fn find_other(visit: &Visit) -> Result<PageContent, Problem> {
+async fn find_other(visit: &RequestContext) -> Result<PageContent, Problem> {
     let words = Words::of(visit.language);
     let entry = entry_of(visit).await?;
     let path = format!("/list/{}/merge", entry.id);
@@ -77,13 +77,13 @@ async fn find_other(visit: &Visit) -> Result<PageContent, Problem> {
 }
 
 /// The two entries, the older one first.
-fn entries(visit: &Visit) -> Result<[EntryId; 2], Problem> {
+fn entries(visit: &RequestContext) -> Result<[EntryId; 2], Problem> {
     let mut entries = [visit.parsed_id("id")?, visit.carried("with").parse().map_err(|_| Problem::Missing)?];
     entries.sort();
     Ok(entries)
 }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     if visit.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
@@ -109,7 +109,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     page.breadcrumbs(breadcrumbs(language, &entry)).with_undecided(visit, &entry.id).await
 }
 
-pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let (entry, into) = match (entries(visit)?, visit.typed("into").parse::<EntryId>()) {
         ([into, entry] | [entry, into], Ok(chosen)) if into == chosen => (entry, into),
         _ => return Err(Problem::field("into", Words::of(visit.language).choose)),

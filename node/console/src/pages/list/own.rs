@@ -10,9 +10,9 @@ use crate::pages::editor::marking;
 use crate::pages::review_reasons;
 use crate::parts::{CompleteForm, Confirm, FormPage};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Record a review of {}", "Consigner le réexamen de {}";
@@ -21,7 +21,7 @@ texts! { struct Words {
     send: "Request approval", "Demander l’approbation";
 } }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     if visit.person.role != Role::Operator {
         return Err(Problem::OtherRole);
@@ -37,7 +37,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     page.breadcrumbs(breadcrumbs(language, &entry)).with_undecided(visit, &entry.id).await
 }
 
-pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let id: EntryId = visit.parsed_id("id")?;
     let approval = Entry::review(visit.node(), &id, Some(review_reasons::typed(visit)?)).await?;
     let is_asked = |command: &Command| matches!(command, Command::Review(review) if review.entry == id);

@@ -16,9 +16,9 @@ use crate::pages::case_part::CasePart;
 use crate::pages::related::add_evidence;
 use crate::parts::{Cell, Change, Fact, Listing};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::texts;
 use crate::translations;
-use crate::visit::Visit;
 
 texts! { struct Words {
     about: "About this entry", "À propos de cette inscription";
@@ -76,7 +76,7 @@ struct Published {
 
 /// The part of a case page that is about its entry.
 pub(in crate::pages) async fn section(
-    visit: &Visit,
+    visit: &RequestContext,
     entry: &Entry,
     has_open_ballot: bool,
 ) -> Result<CasePart, Problem> {
@@ -113,7 +113,7 @@ pub(in crate::pages) async fn section(
     Ok(CasePart { actions: (words.own, actions(visit, entry, was_amended, has_open_ballot)), ..part })
 }
 
-fn actions(visit: &Visit, entry: &Entry, was_amended: bool, has_open_ballot: bool) -> Vec<Cell> {
+fn actions(visit: &RequestContext, entry: &Entry, was_amended: bool, has_open_ballot: bool) -> Vec<Cell> {
     let (words, id) = (Words::of(visit.language), &entry.id);
     if visit.person.role != Role::Operator || !visit.node().row().voting {
         return Vec::new();
@@ -138,7 +138,7 @@ fn actions(visit: &Visit, entry: &Entry, was_amended: bool, has_open_ballot: boo
     actions.into_iter().filter_map(|(is_offered, link)| is_offered.then_some(link)).chain(evidence).collect()
 }
 
-fn about(visit: &Visit, entry: &Entry) -> Vec<Fact> {
+fn about(visit: &RequestContext, entry: &Entry) -> Vec<Fact> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let states = |label: &str, members: &[MemberId]| {
         Fact::several(label, members.iter().map(|member| language.member(member.as_str())))

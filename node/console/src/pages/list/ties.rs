@@ -9,8 +9,8 @@ use comity_design::{Branch, Picture};
 use crate::case::dated;
 use crate::links::end_cell;
 use crate::parts::{Cell, Field, Listing, Table};
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { pub(super) struct Words {
     title: "Network", "Réseau";
@@ -42,7 +42,7 @@ pub(super) struct Ties {
 }
 
 impl Ties {
-    pub(super) fn of(visit: &Visit, entry: &Entry) -> Option<Box<Self>> {
+    pub(super) fn of(visit: &RequestContext, entry: &Entry) -> Option<Box<Self>> {
         entry.ties.first()?;
         let (language, words, typed) = (visit.language, Words::of(visit.language), visit.asked("on").trim());
         let date = (!typed.is_empty()).then(|| language.read_dates(typed)).transpose();

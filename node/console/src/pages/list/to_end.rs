@@ -11,8 +11,8 @@ use crate::marking::HighestMarking;
 use crate::page::PageContent;
 use crate::parts::{Cell, Listing, Table};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::texts;
-use crate::visit::Visit;
 
 texts! { struct Words {
     end: "End your state’s measure", "Lever la mesure de votre État";
@@ -35,7 +35,7 @@ pub(in crate::pages) fn advice(language: Language, is_annulled: bool) -> (&'stat
 }
 
 /// The link to the form, with the warning as its note. `None` if this person has nothing to end.
-pub(super) fn measures_to_end(visit: &Visit, entry: &Entry) -> Option<Cell> {
+pub(super) fn measures_to_end(visit: &RequestContext, entry: &Entry) -> Option<Cell> {
     let is_due = visit.person.role == Role::Operator
         && entry.status == EntryStatus::Delisted
         && entry.measures_of(visit.person.member).next().is_some();
@@ -44,7 +44,7 @@ pub(super) fn measures_to_end(visit: &Visit, entry: &Entry) -> Option<Cell> {
 }
 
 /// An annulled entry has no name, so the legal act and the national reference identify the measure.
-fn own_measures(visit: &Visit, entry: &Entry) -> String {
+fn own_measures(visit: &RequestContext, entry: &Entry) -> String {
     let measures = entry.measures_of(visit.person.member).map(|measure| {
         let reference = measure.reference.as_ref().map(|it| format!(", {it}")).unwrap_or_default();
         format!("{} ({}{reference})", imposes(visit.language, measure), measure.legal_act)
@@ -59,7 +59,7 @@ struct List {
     entries: Listing,
 }
 
-pub(super) async fn list(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let mut entries = Entry::delisted_with_own_measure(visit.node()).await?;
     entries.sort_by_key(|entry| (!is_annulled(entry), entry.end_time));

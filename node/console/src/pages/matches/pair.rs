@@ -17,9 +17,9 @@ use crate::pages::gaps::found::{self, GAP, KIND};
 use crate::pages::list_work::{ListingsPage, MATCHES_PATH, PAIR_PATH, Sections, pair_address};
 use crate::parts::{Cell, Choice, Fact, Form, Item};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::side_by_side::SideBySide;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Are {} and {} the same?", "{} et {} : même personne ou entité ?";
@@ -69,7 +69,7 @@ struct Pair {
 }
 
 /// The undecided pairs: those of the gap in the address, those in the way of its kind of gaps, or else all.
-async fn queue(visit: &Visit) -> Result<Vec<Candidate>, Problem> {
+async fn queue(visit: &RequestContext) -> Result<Vec<Candidate>, Problem> {
     let filter = found::asked(visit)?;
     if filter.ids.is_empty() && filter.kinds.is_empty() {
         return Ok(Undecided::get(visit.node()).await?.all().cloned().collect());
@@ -84,17 +84,17 @@ async fn queue(visit: &Visit) -> Result<Vec<Candidate>, Problem> {
 }
 
 /// The address of the pair that follows so many others in the same queue.
-fn address_after(visit: &Visit, skipped: usize) -> String {
+fn address_after(visit: &RequestContext, skipped: usize) -> String {
     let values = [GAP, KIND].map(|name| (name, visit.carried(name))).into_iter().filter(|it| !it.1.is_empty());
     address(PAIR_PATH, values.chain([(SKIPPED, skipped.to_string().as_str())]))
 }
 
 /// The two records that the address or the form names.
-fn named(visit: &Visit) -> Option<[SourceRecord; 2]> {
+fn named(visit: &RequestContext) -> Option<[SourceRecord; 2]> {
     Some([visit.carried("a").parse().ok()?, visit.carried("b").parse().ok()?])
 }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words, labels) = (visit.language, Words::of(visit.language), Labels::of(visit.language));
     let queue = Box::pin(queue(visit)).await?;
     let next = queue.get(visit.asked(SKIPPED).parse().unwrap_or(0)).map(|pair| [pair.a.clone(), pair.b.clone()]);
@@ -131,7 +131,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
 
 /// The decisions that were made about the two subjects, and their other records, which a new decision takes along.
 async fn earlier(
-    visit: &Visit,
+    visit: &RequestContext,
     pair: [&SourceRecord; 2],
     subjects: &[MatchedSubject; 2],
 ) -> Result<Vec<Fact>, Problem> {
@@ -156,7 +156,7 @@ async fn earlier(
     Ok(facts.into_iter().chain(Fact::several(words.related, related)).collect())
 }
 
-fn finished(visit: &Visit, skipped: usize) -> Result<PageContent, Problem> {
+fn finished(visit: &RequestContext, skipped: usize) -> Result<PageContent, Problem> {
     let words = Words::of(visit.language);
     let again =
         (skipped > 0).then(|| Cell::link(fill(words.skipped, &[&skipped.to_string()]), address_after(visit, 0)));
@@ -164,7 +164,7 @@ fn finished(visit: &Visit, skipped: usize) -> Result<PageContent, Problem> {
     Ok(PageContent::new(words.finished, HighestMarking::default(), &page)?.cautions(again))
 }
 
-pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let ([a, b], is_same) = named(visit).zip(visit.typed("is_same").parse().ok()).ok_or(Problem::OldForm)?;
     let reason = visit.typed(if visit.typed("because").is_empty() { "evidence" } else { "because" }).to_owned();

@@ -4,8 +4,8 @@ use comity_client::answer::{CandidateSupport, MatchDecision};
 
 use crate::language::Language;
 use crate::parts::{Cell, Tone};
+use crate::request_context::RequestContext;
 use crate::texts::texts;
-use crate::visit::Visit;
 
 texts! { pub(super) struct Words {
     intro: "Two records with similar names may be about the same person or entity. They count as two subjects until \
@@ -39,7 +39,7 @@ pub(super) fn support(language: Language, support: CandidateSupport) -> Cell {
 }
 
 /// What was decided and why, and when and by whom.
-pub(super) fn decided(visit: &Visit, decision: &MatchDecision) -> [Cell; 2] {
+pub(super) fn decided(visit: &RequestContext, decision: &MatchDecision) -> [Cell; 2] {
     let words = Words::of(visit.language);
     let (text, tone) = if decision.is_same { (words.same, Tone::Calm) } else { (words.different, Tone::Neutral) };
     let when = Cell::from(visit.language.time(decision.time)).note(visit.colleague(&decision.author.to_string()));

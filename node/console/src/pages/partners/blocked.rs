@@ -8,8 +8,8 @@ use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::parts::{Cell, Listing, Table};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     caption: "Blocked messages", "Messages bloqués";
@@ -22,7 +22,7 @@ texts! { struct Words {
 pub(super) struct Blocked(Vec<BlockedAnswer>);
 
 impl Blocked {
-    pub(super) async fn to(visit: &Visit, party: MemberId) -> Result<Self, Problem> {
+    pub(super) async fn to(visit: &RequestContext, party: MemberId) -> Result<Self, Problem> {
         let mut all = BlockedAnswer::all(visit.node()).await?;
         all.retain(|answer| answer.party == party);
         Ok(Self(all))
@@ -33,7 +33,7 @@ impl Blocked {
     }
 
     /// `None` if nothing is blocked.
-    pub(super) fn listing(&self, visit: &Visit) -> Option<Listing> {
+    pub(super) fn listing(&self, visit: &RequestContext) -> Option<Listing> {
         let (language, words) = (visit.language, Words::of(visit.language));
         let rows = self.0.iter().map(|answer| vec![record(language, answer.record), Cell::marking(&answer.banner)]);
         let table = Table::new(language, words.caption, &[words.message, words.marking], rows.collect());

@@ -5,14 +5,14 @@ use super::form;
 use super::policy::{PartnerPolicy, ensure_officer};
 use crate::page::{Done, PageContent};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Choose what {} may see", "Définir la politique de partage pour {}";
 } }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     ensure_officer(visit)?;
     let language = visit.language;
     let current = PartnerPolicy::of(visit).await?;
@@ -24,7 +24,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     Ok(PageContent::new(title, blocked.marking(), &page)?.breadcrumbs(current.breadcrumbs(language)))
 }
 
-pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let current = PartnerPolicy::of(visit).await?;
     Ok(Done::go_on(form::address_of(&format!("{}/preview", current.address()), &form::chosen(visit)?)))
 }

@@ -11,8 +11,8 @@ use crate::node_warning;
 use crate::page::{Done, PageContent};
 use crate::parts::{Cell, CompleteForm, Confirm, Item};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::texts;
-use crate::visit::Visit;
 
 pub(in crate::pages) const PATH: &str = "/confirm-policies";
 
@@ -37,7 +37,7 @@ pub(in crate::pages) struct Unconfirmed {
 }
 
 impl Unconfirmed {
-    pub(in crate::pages) fn of(visit: &Visit, status: &NodeStatus) -> Self {
+    pub(in crate::pages) fn of(visit: &RequestContext, status: &NodeStatus) -> Self {
         let mut all = Self::default();
         for warning in &status.warnings {
             if let Some(Warning::PoliciesUnconfirmed { people, partners, .. }) = &warning.message.code {
@@ -49,12 +49,12 @@ impl Unconfirmed {
         all
     }
 
-    pub(super) async fn get(visit: &Visit) -> Result<Self, Problem> {
+    pub(super) async fn get(visit: &RequestContext) -> Result<Self, Problem> {
         Ok(Self::of(visit, &NodeStatus::get(visit.node()).await?))
     }
 
     /// The link to this page, for a policy officer who has something to confirm.
-    pub(in crate::pages) fn link(&self, visit: &Visit) -> Option<Cell> {
+    pub(in crate::pages) fn link(&self, visit: &RequestContext) -> Option<Cell> {
         let may_confirm = !self.sentences.is_empty() && ensure_officer(visit).is_ok();
         may_confirm.then(|| Cell::link(Words::of(visit.language).title, PATH))
     }
@@ -69,7 +69,7 @@ struct Confirmation {
     ask: CompleteForm,
 }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     ensure_officer(visit)?;
     let language = visit.language;
     let words = Words::of(language);
@@ -81,7 +81,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     PageContent::new(words.title, HighestMarking::default(), &Confirmation { words, sentences, to_check, ask })
 }
 
-pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     Policy::confirm_restored(visit.node()).await?;
     Ok(Done::new("/", Words::of(visit.language).confirmed))
 }

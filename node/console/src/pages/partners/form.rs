@@ -9,9 +9,9 @@ use crate::language::Language;
 use crate::parts::{Choice, Choices, Field, Form};
 use crate::permission::{Access, Records};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::texts;
 use crate::time_zone;
-use crate::visit::Visit;
 
 texts! { struct Words {
     records: "Which of our records may be read?", "Lesquels de nos documents peuvent être consultés ?";
@@ -54,7 +54,7 @@ pub(super) struct AccessForm {
 }
 
 /// Begins with the choices in force or, after coming back from the preview, with the same choices.
-pub(super) fn offer(visit: &Visit, in_force: Option<&Access>) -> AccessForm {
+pub(super) fn offer(visit: &RequestContext, in_force: Option<&Access>) -> AccessForm {
     let (language, words) = (visit.language, Words::of(visit.language));
     let returned = visit.query.raw("up_to").and_then(|_| read(language, &visit.query).ok());
     let chosen = returned.or_else(|| in_force.cloned()).unwrap_or_else(Access::nothing);
@@ -100,7 +100,7 @@ fn written(language: Language, until: Timestamp) -> String {
 }
 
 /// The choices in the form that was sent, or else in the address.
-pub(super) fn chosen(visit: &Visit) -> Result<Access, Problem> {
+pub(super) fn chosen(visit: &RequestContext) -> Result<Access, Problem> {
     read(visit.language, if visit.typed.is_empty() { &visit.query } else { &visit.typed })
 }
 

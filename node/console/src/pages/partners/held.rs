@@ -12,8 +12,8 @@ use crate::page::PageContent;
 use crate::pages::record_page::{RecordPage, address_of, name_of};
 use crate::parts::{Cell, Fact, Listing, Table, Tone};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { pub(super) struct Words {
     title: "Records held by {}", "Documents détenus par {}";
@@ -61,7 +61,7 @@ pub(super) struct Held {
 }
 
 impl Held {
-    pub(super) async fn by(visit: &Visit, party: MemberId) -> Result<Self, Problem> {
+    pub(super) async fn by(visit: &RequestContext, party: MemberId) -> Result<Self, Problem> {
         let language = visit.language;
         let words = Words::of(language);
         let HeldRecords { records, may_be_incomplete, .. } = HeldRecords::get(visit.node(), party).await?;
@@ -106,7 +106,7 @@ fn status(language: Language, state: HolderState) -> (&'static str, Tone) {
     }
 }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let words = Words::of(visit.language);
     let party: MemberId = visit.parsed_id("party")?;
     let Held { listing, note, warning, marking } = Held::by(visit, party).await?;

@@ -7,9 +7,9 @@ use crate::language::Language;
 use crate::parts::{Cell, Tone};
 use crate::permission::Access;
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::roster;
 use crate::texts::texts;
-use crate::visit::Visit;
 
 texts! { struct Words {
     by_hand: "Access is defined by a policy that was written by hand.", "L’accès est défini par une politique rédigée à la main.";
@@ -70,7 +70,7 @@ pub(super) struct PartnerPolicy {
 
 impl PartnerPolicy {
     /// For the partner in the address.
-    pub(super) async fn of(visit: &Visit) -> Result<Self, Problem> {
+    pub(super) async fn of(visit: &RequestContext) -> Result<Self, Problem> {
         let party: MemberId = visit.parsed_id("party")?;
         // If it does not exist, asking for it would add a refusal to the access log.
         let exists = Policy::in_force(visit.node()).await?.iter().any(|policy| policy.party == party);
@@ -106,6 +106,6 @@ pub(super) fn partners_breadcrumb(language: Language) -> (String, String) {
 }
 
 /// Refuses other roles a form that the node would refuse only when it is sent.
-pub(super) fn ensure_officer(visit: &Visit) -> Result<(), Problem> {
+pub(super) fn ensure_officer(visit: &RequestContext) -> Result<(), Problem> {
     if visit.person.role == Role::Policy { Ok(()) } else { Err(Problem::OtherRole) }
 }

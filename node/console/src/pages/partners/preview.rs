@@ -13,9 +13,9 @@ use crate::pages::approvals::cautions;
 use crate::parts::{Cell, CompleteForm, Confirm, Fact, Item, Listing, Table};
 use crate::permission::Access;
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { pub(super) struct Words {
     title: "What would change for {}", "Ce qui changerait pour {}";
@@ -63,14 +63,14 @@ pub(super) struct Preview {
 }
 
 /// The form that requests approval of the choices in the address.
-pub(super) fn request_form(visit: &Visit, chosen: &Access, version: String) -> CompleteForm {
+pub(super) fn request_form(visit: &RequestContext, chosen: &Access, version: String) -> CompleteForm {
     let words = Words::of(visit.language);
     let ask = CompleteForm::new(visit.form(), Vec::new(), Confirm::new(visit.language, words.sentence, words.send));
     form::fields(chosen).into_iter().chain([(VERSION, version)]).fold(ask, |ask, (name, value)| ask.hidden(name, value))
 }
 
 /// Fails unless the form was made for this version.
-pub(super) fn ensure_unchanged(visit: &Visit, version: &str) -> Result<(), Problem> {
+pub(super) fn ensure_unchanged(visit: &RequestContext, version: &str) -> Result<(), Problem> {
     if visit.typed(VERSION) == version {
         Ok(())
     } else {
@@ -78,7 +78,7 @@ pub(super) fn ensure_unchanged(visit: &Visit, version: &str) -> Result<(), Probl
     }
 }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     ensure_officer(visit)?;
     let (language, words) = (visit.language, Words::of(visit.language));
     let current = PartnerPolicy::of(visit).await?;
@@ -130,7 +130,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     Ok(PageContent::new(title, marking, &page)?.breadcrumbs(current.breadcrumbs(language)))
 }
 
-pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let current = PartnerPolicy::of(visit).await?;
     let text = form::chosen(visit)?.to_policy(Some(current.party));
     ensure_unchanged(visit, &current.version().to_string())?;

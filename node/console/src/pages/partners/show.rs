@@ -10,9 +10,9 @@ use super::policy::PartnerPolicy;
 use crate::page::PageContent;
 use crate::parts::{Fact, Listing};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::roster;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     unconfirmed: "This partner gets nothing new until a policy officer has confirmed or changed this policy.",
@@ -46,7 +46,7 @@ struct One {
     held: Option<Held>,
 }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let current = PartnerPolicy::of(visit).await?;
     let (party, is_officer) = (current.party, visit.person.role == Role::Policy);

@@ -12,9 +12,9 @@ use crate::page::{Done, PageContent};
 use crate::pages::record_page::{self, RecordPage, name_of};
 use crate::parts::{Choice, CompleteForm, Confirm};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Take records back {}", "Reprendre des documents {}";
@@ -45,7 +45,7 @@ texts! { struct Words {
 const SCOPE: &str = "all";
 const RECORDS: &str = "records";
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     if visit.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
@@ -81,7 +81,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     Ok(content.breadcrumbs(vec![(above, format!("/partners/{party}/records"))]))
 }
 
-pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let words = Words::of(visit.language);
     let party: MemberId = visit.parsed_id("party")?;
     let records: Result<Vec<RecordId>, _> = visit.typed.all(RECORDS).map(str::parse).collect();

@@ -11,8 +11,8 @@ use crate::pages::record_actions::erase::{next_step, remaining};
 use crate::pages::record_page::{self, RecordPage, address_of};
 use crate::parts::{Cell, Choice, CompleteForm, Confirm, Fact, Item};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 use crate::{erasure_residue, signatures};
 
 /// The name of the checkboxes.
@@ -52,7 +52,7 @@ texts! { struct Words {
     save: "Save the copy", "Enregistrer la copie";
 } }
 
-pub(super) async fn show_erasure(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show_erasure(visit: &RequestContext) -> Result<PageContent, Problem> {
     let language = visit.language;
     let words = Words::of(language);
     let ids = ticked(visit)?;
@@ -97,7 +97,7 @@ pub(super) async fn show_erasure(visit: &Visit) -> Result<PageContent, Problem> 
     PageContent::new(words.erasure, HighestMarking::of([preview.banner.as_str()]), &page)
 }
 
-pub(super) async fn send_erasure(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send_erasure(visit: &RequestContext) -> Result<Done, Problem> {
     let reason = visit.typed("reason");
     if reason.is_empty() {
         return Err(Problem::field("reason", Words::of(visit.language).no_reason));
@@ -106,7 +106,7 @@ pub(super) async fn send_erasure(visit: &Visit) -> Result<Done, Problem> {
     Box::pin(signatures::deferred(visit, format!("/approvals/{}", approval.id), approval, |_| false)).await
 }
 
-pub(super) fn show_copy(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) fn show_copy(visit: &RequestContext) -> Result<PageContent, Problem> {
     let words = Words::of(visit.language);
     let ids = ticked(visit)?;
     if ids.is_empty() {
@@ -118,7 +118,7 @@ pub(super) fn show_copy(visit: &Visit) -> Result<PageContent, Problem> {
     PageContent::new(words.copy, HighestMarking::default(), &page)
 }
 
-pub(super) async fn send_copy(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send_copy(visit: &RequestContext) -> Result<Done, Problem> {
     let mut copy = ApplicantCopy::get(visit.node(), &ticked(visit)?, visit.typed("include") == "sources").await?;
     copy.of_partners += visit.typed(OF_PARTNERS).parse::<u16>().map_or(0, usize::from);
     let bytes = applicant_copy(visit.language, &copy)?.into_bytes();
@@ -127,7 +127,7 @@ pub(super) async fn send_copy(visit: &Visit) -> Result<Done, Problem> {
 }
 
 /// The ticked records. Their ids come first in the address, which so contains no person's name, and then in the form.
-fn ticked(visit: &Visit) -> Result<Vec<RecordId>, Problem> {
+fn ticked(visit: &RequestContext) -> Result<Vec<RecordId>, Problem> {
     if visit.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
@@ -138,7 +138,7 @@ fn ticked(visit: &Visit) -> Result<Vec<RecordId>, Problem> {
     Ok(ids)
 }
 
-fn form(visit: &Visit, ids: &[RecordId], item: Item, confirm: Confirm) -> CompleteForm {
+fn form(visit: &RequestContext, ids: &[RecordId], item: Item, confirm: Confirm) -> CompleteForm {
     let ids = Vec::from_iter(ids.iter().map(ToString::to_string)).join(",");
     let form = CompleteForm::new(visit.form(), vec![item], confirm);
     form.hidden(IDS, ids).hidden(OF_PARTNERS, visit.carried(OF_PARTNERS))

@@ -17,9 +17,9 @@ use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::parts::{Cell, Choice, CompleteForm, Confirm, Item};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { pub(super) struct Words {
     title: "Questions and opinions", "Questions et avis";
@@ -103,14 +103,14 @@ struct Page {
 }
 
 /// The conversation on a proposal that the reader does not have, for example because its originator has edited it.
-pub(in crate::pages) async fn without_proposal(visit: &Visit, id: RecordId) -> Result<PageContent, Problem> {
+pub(in crate::pages) async fn without_proposal(visit: &RequestContext, id: RecordId) -> Result<PageContent, Problem> {
     let conversation = conversation(visit, id, None).await?;
     let marking = HighestMarking::of(conversation.banners.iter().map(String::as_str));
     PageContent::new(conversation.words.title, marking, &Page { conversation })
 }
 
 pub(super) async fn conversation(
-    visit: &Visit,
+    visit: &RequestContext,
     id: RecordId,
     proposal: Option<&Record>,
 ) -> Result<Conversation, Problem> {
@@ -144,7 +144,7 @@ pub(super) async fn conversation(
 }
 
 /// Names those of these parties with which the proposal is not shared, and links to the form for sharing it with them.
-fn share_again(visit: &Visit, proposal: &Record, parties: &[MemberId]) -> Option<(String, Cell)> {
+fn share_again(visit: &RequestContext, proposal: &Record, parties: &[MemberId]) -> Option<(String, Cell)> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let lacking = parties.iter().filter(|party| proposal.all_shares.iter().all(|share| share.party != **party));
     let codes = Vec::from_iter(lacking.filter(|party| is_named(proposal, party)).map(MemberId::as_str));
@@ -158,7 +158,7 @@ fn is_named(proposal: &Record, party: &MemberId) -> bool {
 }
 
 /// An opinion with its text.
-async fn message(visit: &Visit, id: RecordId, proposer: MemberId) -> Result<Message, Problem> {
+async fn message(visit: &RequestContext, id: RecordId, proposer: MemberId) -> Result<Message, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let record = Record::get(visit.node(), id).await?;
     let body = record.body();
@@ -193,7 +193,7 @@ async fn message(visit: &Visit, id: RecordId, proposer: MemberId) -> Result<Mess
 }
 
 /// The form for this person: an answer to those who asked, or a message to the originator.
-fn offer(visit: &Visit, proposal: &Record, askers: &[MemberId]) -> Option<AnswerForm> {
+fn offer(visit: &RequestContext, proposal: &Record, askers: &[MemberId]) -> Option<AnswerForm> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let is_own = proposal.originator == visit.person.member;
     // A partner that only knows that the proposal exists cannot comment on it.
@@ -225,7 +225,7 @@ fn offer(visit: &Visit, proposal: &Record, askers: &[MemberId]) -> Option<Answer
     })
 }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     if visit.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
@@ -238,7 +238,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     Ok(page.breadcrumbs(vec![(title, format!("/proposals/{}", proposal.id))]))
 }
 
-pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let words = Words::of(visit.language);
     let proposal = record_of(visit).await?;
     if proposal.originator == visit.person.member {
@@ -257,7 +257,7 @@ pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
 }
 
 /// Answers the partners that asked.
-async fn answer(visit: &Visit, proposal: &Record) -> Result<Done, Problem> {
+async fn answer(visit: &RequestContext, proposal: &Record) -> Result<Done, Problem> {
     let words = Words::of(visit.language);
     let parties = chosen_parties(visit, words.choose_party)?;
     if visit.typed("text").is_empty() {
@@ -279,7 +279,7 @@ async fn answer(visit: &Visit, proposal: &Record) -> Result<Done, Problem> {
 }
 
 /// Adds who would see nothing of the message, and why.
-fn with_warnings(visit: &Visit, mut done: Done, reached: &[ReleasePreview]) -> Done {
+fn with_warnings(visit: &RequestContext, mut done: Done, reached: &[ReleasePreview]) -> Done {
     let (language, words) = (visit.language, Words::of(visit.language));
     for hidden in reached.iter().filter(|reached| reached.sees == AccessLevel::Nothing) {
         let why = hidden.obstacle.as_ref().map(|obstacle| language.obstacle(obstacle)).unwrap_or_default();

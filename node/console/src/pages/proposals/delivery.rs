@@ -8,8 +8,8 @@ use crate::language::capitalised;
 use crate::pages::asked::Asked;
 use crate::parts::{Cell, Tone};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     pending: "Awaiting approval", "En attente d’approbation";
@@ -27,7 +27,7 @@ texts! { struct Words {
 } }
 
 /// The tags and links for an own message that is meant for a partner.
-pub(super) async fn status(visit: &Visit, message: &Record) -> Result<Vec<Cell>, Problem> {
+pub(super) async fn status(visit: &RequestContext, message: &Record) -> Result<Vec<Cell>, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let mut cells = Vec::new();
     if message.all_shares.is_empty() {
@@ -49,7 +49,7 @@ pub(super) async fn status(visit: &Visit, message: &Record) -> Result<Vec<Cell>,
 }
 
 /// One tag for each partner that sees nothing of it.
-async fn blocked(visit: &Visit, message: &Record) -> Vec<Cell> {
+async fn blocked(visit: &RequestContext, message: &Record) -> Vec<Cell> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let unseen: Vec<&Share> = message.all_shares.iter().filter(|share| share.sees_nothing).collect();
     let mut reached = Vec::new();

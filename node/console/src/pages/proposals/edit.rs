@@ -21,8 +21,8 @@ use crate::pages::editor::step_page::{StepForm, StepPage, created};
 use crate::pages::editor::{marking, task_list};
 use crate::parts::Cell;
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     new: "New proposal", "Nouvelle proposition";
@@ -49,7 +49,7 @@ struct Beginning {
 }
 
 /// Reads the beginning from the address or the hidden fields: empty, a copy, the text of an entry, or the data of official lists.
-async fn beginning(visit: &Visit) -> Result<Beginning, Problem> {
+async fn beginning(visit: &RequestContext) -> Result<Beginning, Problem> {
     let words = Words::of(visit.language);
     let copy = visit.carried("copy");
     if !copy.is_empty() {
@@ -88,12 +88,12 @@ async fn beginning(visit: &Visit) -> Result<Beginning, Problem> {
     Ok(Beginning { proposal, title, intro: words.amend_intro.to_owned(), original: None })
 }
 
-fn amended_entry(visit: &Visit) -> Result<Option<EntryId>, Problem> {
+fn amended_entry(visit: &RequestContext) -> Result<Option<EntryId>, Problem> {
     let entry = Some(visit.carried("entry")).filter(|entry| !entry.is_empty());
     entry.map(str::parse).transpose().map_err(|_| Problem::Missing)
 }
 
-pub(super) async fn show_new(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show_new(visit: &RequestContext) -> Result<PageContent, Problem> {
     if visit.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
@@ -106,7 +106,7 @@ pub(super) async fn show_new(visit: &Visit) -> Result<PageContent, Problem> {
     PageContent::new(title, marking, &form)
 }
 
-pub(super) async fn create(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn create(visit: &RequestContext) -> Result<Done, Problem> {
     let Beginning { mut proposal, original, .. } = beginning(visit).await?;
     let mut reader = Reader::new(visit.language, visit.typed.clone());
     names::read_primary(&mut reader, &mut proposal.subject);
@@ -125,7 +125,7 @@ pub(super) async fn create(visit: &Visit) -> Result<Done, Problem> {
 }
 
 async fn step_page<'a>(
-    visit: &'a Visit,
+    visit: &'a RequestContext,
     record: &'a Record,
     proposal: &'a Proposal,
 ) -> Result<Option<StepPage<'a, Proposal>>, Problem> {
@@ -140,7 +140,7 @@ async fn step_page<'a>(
     Ok(Some(page))
 }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (record, proposal) = own_proposal(visit).await?;
     let content = match step_page(visit, &record, &proposal).await? {
         Some(page) => page.show()?.cautions(incidents::remedy(visit, &record)),
@@ -156,7 +156,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
 }
 
 /// Links to what follows the writing.
-fn next(visit: &Visit, record: &Record, proposal: &Proposal) -> Vec<Cell> {
+fn next(visit: &RequestContext, record: &Record, proposal: &Proposal) -> Vec<Cell> {
     let words = Words::of(visit.language);
     let can_table = visit.node().row().voting && statement::state(proposal) == State::Completed;
     let pages = [(words.preview, "preview"), (words.evidence, "evidence"), (words.share, "share")];
@@ -164,7 +164,7 @@ fn next(visit: &Visit, record: &Record, proposal: &Proposal) -> Vec<Cell> {
     pages.map(|(text, page)| Cell::link(text, format!("/proposals/{}/{page}", record.id))).collect()
 }
 
-pub(super) async fn replace(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn replace(visit: &RequestContext) -> Result<Done, Problem> {
     let (record, proposal) = own_proposal(visit).await?;
     let page = step_page(visit, &record, &proposal).await?.ok_or(Problem::Missing)?;
     if let Some(results) = links::search_results(visit) {

@@ -12,8 +12,8 @@ use crate::marking::HighestMarking;
 use crate::page::PageContent;
 use crate::parts::{Cell, Listing, Search, Table};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::texts;
-use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Proposals", "Propositions";
@@ -59,7 +59,7 @@ struct List {
     listing: Listing,
 }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let title = visit.searched().to_owned();
     let filter = RecordFilter { title, ..RecordFilter::of_kind(RecordKind::Proposal) };

@@ -13,8 +13,8 @@ use crate::marking::HighestMarking;
 use crate::page::PageContent;
 use crate::parts::{Cell, NextPage, Search, Table, Tone};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Search official lists", "Rechercher dans les listes officielles";
@@ -46,7 +46,7 @@ struct Official {
     pages: NextPage,
 }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let (found, token) = match visit.searched() {
         "" => (None, String::new()),
@@ -62,7 +62,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     PageContent::new(words.title, HighestMarking::default(), &page)
 }
 
-fn row(visit: &Visit, subject: &MatchedSubject) -> Vec<Cell> {
+fn row(visit: &RequestContext, subject: &MatchedSubject) -> Vec<Cell> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let list = |record: &SourceRecord| language.term("official_list", record.list.as_str());
     let mut lists: Vec<String> = subject.official_records().map(list).collect();
@@ -85,13 +85,16 @@ fn row(visit: &Visit, subject: &MatchedSubject) -> Vec<Cell> {
 }
 
 /// The data of all official lists about the subject of a record.
-pub(super) async fn designations(visit: &Visit, record: &str) -> Result<Vec<Designation>, Problem> {
+pub(super) async fn designations(visit: &RequestContext, record: &str) -> Result<Vec<Designation>, Problem> {
     let subject = MatchedSubject::get(visit.node(), &record.parse().map_err(|_| Problem::Missing)?).await?;
     read(visit, subject.official_records().cloned().collect()).await
 }
 
 /// The records themselves.
-pub(in crate::pages) async fn read(visit: &Visit, records: Vec<SourceRecord>) -> Result<Vec<Designation>, Problem> {
+pub(in crate::pages) async fn read(
+    visit: &RequestContext,
+    records: Vec<SourceRecord>,
+) -> Result<Vec<Designation>, Problem> {
     let one = |record: SourceRecord| async move {
         match ImportedRecord::get(visit.node(), &record).await {
             // An entry can cite a record that left its list before this node's first import.

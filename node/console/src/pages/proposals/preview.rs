@@ -16,10 +16,10 @@ use crate::pages::editor::marking;
 use crate::pages::editor::step::Draft as _;
 use crate::parts::{Cell, Table, Tone};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::roster;
 use crate::texts::{fill, texts};
 use crate::translations;
-use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Who will read what: {}", "Qui lira quoi : {}";
@@ -62,7 +62,7 @@ struct Preview {
     marking: String,
 }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let (record, proposal) = own_proposal(visit).await?;
     let others = roster::others(visit).await?;
@@ -123,7 +123,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
 }
 
 /// The parts that the node would release, made by the same functions.
-fn with_sources(visit: &Visit, proposal: &Proposal) -> Case {
+fn with_sources(visit: &RequestContext, proposal: &Proposal) -> Case {
     let case = Case::released(visit.language, proposal.read_body());
     match Document::Proposal(Box::new(proposal.clone())).sources_body() {
         SourcesBody::Sources(sources) => case.with_sources(visit.language, &sources),
@@ -132,7 +132,11 @@ fn with_sources(visit: &Visit, proposal: &Proposal) -> Case {
 }
 
 /// What partners would see according to the policies. The node only gives this for partners in the marking.
-async fn reached(visit: &Visit, record: &Record, parties: Vec<MemberId>) -> Result<Vec<ReleasePreview>, Problem> {
+async fn reached(
+    visit: &RequestContext,
+    record: &Record,
+    parties: Vec<MemberId>,
+) -> Result<Vec<ReleasePreview>, Problem> {
     if parties.is_empty() {
         return Ok(Vec::new());
     }

@@ -11,16 +11,16 @@ use crate::no_access;
 use crate::pages::partners::held;
 use crate::parts::{Cell, Fact, Tone};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 /// The record in the address.
-pub(in crate::pages) async fn record_of(visit: &Visit) -> Result<Record, Problem> {
+pub(in crate::pages) async fn record_of(visit: &RequestContext) -> Result<Record, Problem> {
     Ok(Record::get(visit.node(), visit.parsed_id("id")?).await?)
 }
 
 /// The own proposal in the address, with all its parts, to be edited, shared or tabled.
-pub(super) async fn own_proposal(visit: &Visit) -> Result<(Record, Proposal), Problem> {
+pub(super) async fn own_proposal(visit: &RequestContext) -> Result<(Record, Proposal), Problem> {
     if visit.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
@@ -30,7 +30,7 @@ pub(super) async fn own_proposal(visit: &Visit) -> Result<(Record, Proposal), Pr
 }
 
 /// The version that was current when the form was opened.
-pub(super) fn form_etag(visit: &Visit) -> Result<VersionId, Problem> {
+pub(super) fn form_etag(visit: &RequestContext) -> Result<VersionId, Problem> {
     visit.typed("etag").parse().map_err(|_| Problem::Missing)
 }
 

@@ -19,8 +19,8 @@ use crate::pages::editor::marking;
 use crate::pages::last_day;
 use crate::parts::{Cell, Choice, CompleteForm, Confirm, Item};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 use crate::{roster, signatures};
 
 texts! { struct Words {
@@ -53,7 +53,7 @@ struct Share {
     offer: Option<CompleteForm>,
 }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let words = Words::of(visit.language);
     let (record, proposal) = own_proposal(visit).await?;
     let evidence = Box::pin(shared_evidence::of_proposal(visit, &record)).await?;
@@ -71,7 +71,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
 
 /// The form for choosing partners for an own record and its evidence. `None` if its marking names no other state.
 pub(in crate::pages) async fn offer(
-    visit: &Visit,
+    visit: &RequestContext,
     record: &Record,
     marking: &Marking,
     evidence: &[Record],
@@ -120,7 +120,7 @@ fn is_only_the_end(caution: &Coded<CautionCode>, end: Option<Timestamp>) -> bool
 }
 
 /// One choice for each group with several of these parties. Its value is their codes, so that what was shown is what is requested.
-async fn group_choices(visit: &Visit, parties: &[MemberId]) -> Vec<Choice> {
+async fn group_choices(visit: &RequestContext, parties: &[MemberId]) -> Vec<Choice> {
     let (language, words) = (visit.language, Words::of(visit.language));
     // The form works without the groups, too.
     let groups = PartyGroups::get(visit.node()).await.map(|it| it.groups).unwrap_or_default();
@@ -132,12 +132,12 @@ async fn group_choices(visit: &Visit, parties: &[MemberId]) -> Vec<Choice> {
     choices.collect()
 }
 
-pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     ask(visit, format!("/proposals/{}", visit.id("id"))).await
 }
 
 /// Requests that the record in the address and the ticked evidence be shared, then opens another page.
-pub(in crate::pages) async fn ask(visit: &Visit, to: String) -> Result<Done, Problem> {
+pub(in crate::pages) async fn ask(visit: &RequestContext, to: String) -> Result<Done, Problem> {
     let parties = chosen_parties(visit, Words::of(visit.language).choose)?;
     let mut request = ShareRequest::one(visit.parsed_id("id")?, Some(form_etag(visit)?), parties);
     request.until = last_day::typed_end(visit).map_err(|why| Problem::field(last_day::FIELD, why))?;
@@ -148,7 +148,7 @@ pub(in crate::pages) async fn ask(visit: &Visit, to: String) -> Result<Done, Pro
 }
 
 /// The parties that were chosen in the form. If there is none, or one is invalid, the error is `choose`.
-pub(super) fn chosen_parties(visit: &Visit, choose: &str) -> Result<Vec<MemberId>, Problem> {
+pub(super) fn chosen_parties(visit: &RequestContext, choose: &str) -> Result<Vec<MemberId>, Problem> {
     let codes = visit.typed.all("parties").flat_map(|value| value.split(CODE_SEPARATOR));
     let parties: Option<BTreeSet<MemberId>> = codes.map(|party| party.parse().ok()).collect();
     parties.filter(|parties| !parties.is_empty()).map(Vec::from_iter).ok_or_else(|| Problem::field("parties", choose))

@@ -13,8 +13,8 @@ use crate::pages::editor::task_list::is_editable;
 use crate::pages::related;
 use crate::parts::{Choice, Item};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     which: "Which evidence should they receive with it? (optional)",
@@ -31,7 +31,7 @@ const FIELD: &str = "evidence";
 const PREVIEWED_MAX: usize = 200;
 
 /// The evidence on an own proposal, and on the entry that it created or amends.
-pub(super) async fn of_proposal(visit: &Visit, record: &Record) -> Result<Vec<Record>, Problem> {
+pub(super) async fn of_proposal(visit: &RequestContext, record: &Record) -> Result<Vec<Record>, Problem> {
     let entry = match ProposalStatus::of(visit.node(), record).await? {
         ProposalStatus::Adopted { entry, .. } | ProposalStatus::Tabled { amends: Some(entry), .. } => Some(entry),
         _ => record.amends.clone(),
@@ -42,7 +42,11 @@ pub(super) async fn of_proposal(visit: &Visit, record: &Record) -> Result<Vec<Re
 }
 
 /// A tick box for each own reference, with what each of these parties would see of it. None is ticked in advance.
-pub(super) async fn choices(visit: &Visit, evidence: &[Record], parties: &[MemberId]) -> Result<Option<Item>, Problem> {
+pub(super) async fn choices(
+    visit: &RequestContext,
+    evidence: &[Record],
+    parties: &[MemberId],
+) -> Result<Option<Item>, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let own = Vec::from_iter(evidence.iter().filter(|record| is_editable(record)));
     let named_and_others = |record: &Record| -> (Vec<MemberId>, Vec<MemberId>) {
@@ -82,7 +86,7 @@ pub(super) async fn choices(visit: &Visit, evidence: &[Record], parties: &[Membe
 }
 
 /// The ticked references, each in the version that the form showed.
-pub(super) fn chosen(visit: &Visit) -> Result<Vec<(RecordId, Option<VersionId>)>, Problem> {
+pub(super) fn chosen(visit: &RequestContext) -> Result<Vec<(RecordId, Option<VersionId>)>, Problem> {
     let read = |value: &str| {
         let (id, version) = value.split_once('.')?;
         Some((id.parse().ok()?, Some(version.parse().ok()?)))

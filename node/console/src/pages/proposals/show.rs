@@ -20,9 +20,9 @@ use crate::pages::partners::held;
 use crate::pages::record_actions;
 use crate::parts::{Cell, Change, Fact, Item};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
 use crate::translations;
-use crate::visit::Visit;
 
 texts! { struct Words {
     next: "Actions on the proposal", "Actions sur la proposition";
@@ -92,7 +92,7 @@ pub(in crate::pages) struct GuessedEntry {
 }
 
 pub(in crate::pages) async fn section(
-    visit: &Visit,
+    visit: &RequestContext,
     record: &Record,
     status: &ProposalStatus,
     Setting { entry, change, guess }: Setting<'_>,
@@ -172,7 +172,7 @@ pub(super) fn released(language: Language, record: &Record) -> Option<Case> {
 }
 
 /// Links to what this person can do with it.
-fn next(visit: &Visit, record: &Record, status: &ProposalStatus) -> Vec<Cell> {
+fn next(visit: &RequestContext, record: &Record, status: &ProposalStatus) -> Vec<Cell> {
     let words = Words::of(visit.language);
     if visit.person.role != Role::Operator {
         return Vec::new();
@@ -213,7 +213,7 @@ const fn is_annulled(status: &ProposalStatus) -> bool {
     matches!(status, ProposalStatus::Annulled { .. })
 }
 
-fn about(visit: &Visit, record: &Record, status: &ProposalStatus, marking: Option<&Marking>) -> Vec<Fact> {
+fn about(visit: &RequestContext, record: &Record, status: &ProposalStatus, marking: Option<&Marking>) -> Vec<Fact> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let parties = marking.into_iter().flat_map(|marking| &marking.releasable_to);
     let parties: Vec<&str> = parties.map(|party| language.member(party.as_str())).collect();

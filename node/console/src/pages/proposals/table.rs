@@ -17,11 +17,11 @@ use crate::page::{Done, PageContent};
 use crate::pages::approvals::cautions::{ballot_in_the_way, cautions};
 use crate::parts::{Cell, Change, Choice, CompleteForm, Confirm, Item, Search};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::signatures;
 use crate::text_change::TextChange;
 use crate::texts::{fill, texts};
 use crate::translations;
-use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Table the proposal on {}", "Déposer la proposition concernant {}";
@@ -75,7 +75,7 @@ struct Tabling {
     search: Search,
 }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let (record, proposal) = own_proposal(visit).await?;
     let name = proposal.subject.primary_name();
@@ -139,7 +139,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         .await
 }
 
-pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let (record, proposal) = own_proposal(visit).await?;
     let amends: Option<EntryId> = match visit.typed("amends") {
         "" => return Err(Problem::field("amends", Words::of(visit.language).choose)),

@@ -9,8 +9,8 @@ use crate::page::PageContent;
 use crate::pages::record_page::{self, RecordPage, address_of};
 use crate::parts::{Cell, Fact, Table, Tone};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     in_dossier: "This record is in a dossier for {}. The recall does not reach that authority: inform it yourselves.", "Ce document figure dans un dossier destiné à {}. Le rappel ne parvient pas à cette autorité : informez-la vous-mêmes.";
@@ -53,7 +53,7 @@ pub(super) fn status(language: Language, recall: &Recall) -> Cell {
     tag.note(fill(words.replies, &[&answered.to_string(), &all.to_string()]))
 }
 
-pub(super) async fn show(visit: &Visit, id: RecordId) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext, id: RecordId) -> Result<PageContent, Problem> {
     let (language, words, common) = (visit.language, Words::of(visit.language), record_page::Words::of(visit.language));
     let recall = Recall::get(visit.node(), id).await?;
     // The reason has the marking of the recall, which is a record itself.

@@ -11,9 +11,9 @@ use crate::pages::record_page::{self, RecordPage};
 use crate::pages::tasks::tick;
 use crate::parts::{Cell, CompleteForm, Confirm, Fact, Tone};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Record recalled by {}", "Document rappelé par {}";
@@ -37,12 +37,12 @@ texts! { struct Words {
 } }
 
 /// By its own id, or by that of the record.
-pub(in crate::pages) async fn find(visit: &Visit, id: RecordId) -> Result<Option<ReceivedRecall>, Problem> {
+pub(in crate::pages) async fn find(visit: &RequestContext, id: RecordId) -> Result<Option<ReceivedRecall>, Problem> {
     let recalls = ReceivedRecall::list(visit.node(), usize::MAX).await?;
     Ok(recalls.into_iter().find(|recall| recall.id == id || recall.record == id))
 }
 
-pub(super) async fn show(visit: &Visit, id: RecordId) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext, id: RecordId) -> Result<PageContent, Problem> {
     let (language, words, common) = (visit.language, Words::of(visit.language), record_page::Words::of(visit.language));
     let recall = find(visit, id).await?.ok_or(Problem::Missing)?;
     let (originator, is_operator) = (recall.originator.as_str(), visit.person.role == Role::Operator);
@@ -98,7 +98,7 @@ pub(super) fn status(language: Language, answer: RecallAnswer) -> Cell {
     }
 }
 
-pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let reason = visit.typed("because").to_owned();
     if reason.is_empty() {
         return Err(Problem::field("because", Words::of(visit.language).write));

@@ -11,9 +11,9 @@ use crate::pages::proposals::record::terms;
 use crate::pages::record_page::{self, RecordPage};
 use crate::parts::{CompleteForm, Confirm};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Ask for consent to use it in court", "Demander l’accord pour un usage en justice";
@@ -32,7 +32,7 @@ pub(super) fn title(language: Language) -> &'static str {
     Words::of(language).title
 }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words, common) = (visit.language, Words::of(visit.language), release::Words::of(visit.language));
     let record = received(visit).await?;
     let items = vec![
@@ -47,7 +47,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         .await
 }
 
-pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     if visit.typed("purpose").is_empty() {
         return Err(Problem::field("purpose", Words::of(visit.language).no_court));
     }

@@ -13,8 +13,8 @@ use crate::page::{Done, PageContent};
 use crate::pages::record_page::{self, RecordPage, address_of, for_operator};
 use crate::parts::{Cell, Choice, CompleteForm, Confirm, Fact};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 use crate::{erasure_residue, signatures};
 
 texts! { struct Words {
@@ -54,7 +54,7 @@ texts! { struct Words {
         "Signalez cette preuve à l’autorité qui détient le dossier {}, puis cochez la tâche.";
 } }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     if visit.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
@@ -84,7 +84,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
 }
 
 /// `silent` are the parties that have not answered the recall.
-fn form(visit: &Visit, silent: &[MemberId]) -> CompleteForm {
+fn form(visit: &RequestContext, silent: &[MemberId]) -> CompleteForm {
     let (language, words, common) =
         (visit.language, Words::of(visit.language), erasure_residue::Words::of(visit.language));
     let mut items = vec![visit.field("reason", common.reason).hint(words.reason_hint).rows(3).into()];
@@ -98,7 +98,7 @@ fn form(visit: &Visit, silent: &[MemberId]) -> CompleteForm {
     CompleteForm::new(visit.form(), items, confirm.warning())
 }
 
-pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let (record, reason, words) = (for_operator(visit).await?, visit.typed("reason"), Words::of(visit.language));
     if reason.is_empty() {
         return Err(Problem::field("reason", words.no_reason));

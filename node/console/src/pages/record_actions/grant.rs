@@ -7,9 +7,9 @@ use super::release::{terms_page, typed_terms};
 use crate::page::{Done, PageContent};
 use crate::pages::record_page::{for_operator, page_of};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::texts;
-use crate::visit::Visit;
 
 texts! { pub(super) struct Words {
     title: "Release for a stated purpose", "Communiquer pour une finalité précise";
@@ -23,24 +23,24 @@ texts! { pub(super) struct Words {
 } }
 
 /// Other kinds are requests and answers, which have their own addressees.
-pub(super) fn is_offered(visit: &Visit, record: &Record) -> bool {
+pub(super) fn is_offered(visit: &RequestContext, record: &Record) -> bool {
     record.originator == visit.person.member
         && !record.is_withdrawn_or_recalled()
         && matches!(record.kind, RecordKind::Proposal | RecordKind::Evidence | RecordKind::Incident)
 }
 
-async fn own(visit: &Visit) -> Result<Record, Problem> {
+async fn own(visit: &RequestContext) -> Result<Record, Problem> {
     Some(for_operator(visit).await?).filter(|record| is_offered(visit, record)).ok_or(Problem::Missing)
 }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let words = Words::of(visit.language);
     let record = own(visit).await?;
     let page = terms_page(visit, &record, words.lead.to_owned(), words.purpose_hint, words.sentence.to_owned()).await?;
     page.below(visit, words.title, &record).await
 }
 
-pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let record = own(visit).await?;
     let NewReleaseRequest { to, purpose, intended_use, until, .. } = typed_terms(visit, record.id)?;
     let terms = ReleaseTerms { to: Some(to), purpose: Some(purpose), intended_use, until };

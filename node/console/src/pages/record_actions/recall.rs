@@ -6,9 +6,9 @@ use crate::page::{Done, PageContent};
 use crate::pages::record_page::{self, RecordPage, page_of, with_grants};
 use crate::parts::{Cell, CompleteForm, Confirm, Fact};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Recall this record", "Rappeler ce document";
@@ -23,11 +23,11 @@ texts! { struct Words {
     status: "See the status of the recall", "Voir le suivi du rappel";
 } }
 
-async fn own(visit: &Visit) -> Result<Record, Problem> {
+async fn own(visit: &RequestContext) -> Result<Record, Problem> {
     Some(with_grants(visit).await?).filter(|record| record.originator == visit.person.member).ok_or(Problem::Missing)
 }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let record = own(visit).await?;
     let page = if record.state == RecordState::Recalled {
@@ -50,7 +50,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     Ok(page.below(visit, words.title, &record).await?.warning_of(language, &cautions))
 }
 
-pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let (record, reason) = (own(visit).await?, visit.typed("reason"));
     if reason.is_empty() {
         return Err(Problem::field("reason", Words::of(visit.language).no_reason));

@@ -10,8 +10,8 @@ use crate::pages::last_day;
 use crate::pages::record_page::{self, RecordPage, for_operator};
 use crate::parts::{Choice, CompleteForm, Confirm, Item};
 use crate::problem::{Problem, invalid_field};
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 use crate::{roster, signatures};
 
 texts! { pub(super) struct Words {
@@ -30,11 +30,11 @@ texts! { pub(super) struct Words {
     sentence: "the request is sent {} once a second person in your ministry has approved it.", "la demande est transmise {} après l’approbation d’une seconde personne de votre ministère.";
 } }
 
-pub(super) async fn received(visit: &Visit) -> Result<Record, Problem> {
+pub(super) async fn received(visit: &RequestContext) -> Result<Record, Problem> {
     Some(for_operator(visit).await?).filter(|record| record.originator != visit.person.member).ok_or(Problem::Missing)
 }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let language = visit.language;
     let words = Words::of(language);
     let record = received(visit).await?;
@@ -48,7 +48,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
 
 /// The form for the recipient and the terms of a release. `sentence` says what sending it does.
 pub(super) async fn terms_page(
-    visit: &Visit,
+    visit: &RequestContext,
     record: &Record,
     lead: String,
     purpose_hint: &'static str,
@@ -78,7 +78,7 @@ pub(super) async fn terms_page(
     Ok(RecordPage { lead, form: Some(CompleteForm::new(visit.form(), items, confirm)), ..RecordPage::default() })
 }
 
-pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let new = typed_terms(visit, received(visit).await?.id)?;
     let approval = OnwardRelease::request(visit.node(), new).await?;
     // There is no signed command for sharing.
@@ -86,7 +86,7 @@ pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
 }
 
 /// Reads the form of [`terms_page`].
-pub(super) fn typed_terms(visit: &Visit, record: RecordId) -> Result<NewReleaseRequest, Problem> {
+pub(super) fn typed_terms(visit: &RequestContext, record: RecordId) -> Result<NewReleaseRequest, Problem> {
     let words = Words::of(visit.language);
     let to = visit.typed("to").parse().map_err(|_| words.no_to);
     let purpose = Some(visit.typed("purpose")).filter(|text| !text.is_empty()).ok_or(words.no_purpose);

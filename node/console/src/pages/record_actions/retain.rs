@@ -9,9 +9,9 @@ use crate::pages::recalls::received;
 use crate::pages::record_page::{self, RecordPage, address_of, name_of};
 use crate::parts::{CompleteForm, Confirm};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Retain your copy", "Conserver votre copie";
@@ -27,11 +27,11 @@ texts! { struct Words {
     stop_sentence: "once a second person in your ministry has approved this, the copy is no longer protected. Whatever the originator has replaced, withdrawn or recalled is then destroyed permanently.", "après l’approbation d’une seconde personne de votre ministère, la copie n’est plus protégée. Ce que l’émetteur a remplacé, retiré ou rappelé est alors détruit définitivement.";
 } }
 
-async fn is_retained(visit: &Visit, record: RecordId) -> Result<bool, Problem> {
+async fn is_retained(visit: &RequestContext, record: RecordId) -> Result<bool, Problem> {
     Ok(RetainedCopy::all(visit.node()).await?.iter().any(|copy| copy.record == record))
 }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     if visit.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
@@ -57,7 +57,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     Box::pin(content.breadcrumbs(above.map(|to| (name, to)).into_iter().collect()).with_undecided(visit, id)).await
 }
 
-pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let id = visit.parsed_id("id")?;
     let approval = match (visit.typed("stop"), visit.typed("because")) {
         ("yes", _) => ReceivedRecall::stop_retaining_copy(visit.node(), id).await?,

@@ -7,9 +7,9 @@ use crate::page::{Done, PageContent};
 use crate::pages::record_page::{RecordPage, page_of, with_grants};
 use crate::parts::{Cell, CompleteForm, Confirm};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Withdraw this record", "Retirer ce document";
@@ -30,13 +30,13 @@ texts! { struct Words {
     done: "The record has been withdrawn.", "Le document a été retiré.";
 } }
 
-async fn own(visit: &Visit) -> Result<Record, Problem> {
+async fn own(visit: &RequestContext) -> Result<Record, Problem> {
     let record = with_grants(visit).await?;
     let is_decision = matches!(record.kind, RecordKind::Grant | RecordKind::Recall);
     if record.originator == visit.person.member && !is_decision { Ok(record) } else { Err(Problem::Missing) }
 }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let record = own(visit).await?;
     let recall = Cell::link(words.recall, format!("/records/{}/recall", record.id));
@@ -68,7 +68,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     Ok(page.below(visit, words.title, &record).await?.warning_of(language, &cautions))
 }
 
-pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let record = own(visit).await?;
     let (id, to) = (record.id, page_of(&record));
     let etag = visit.typed("etag").parse().map_err(|_| Problem::Missing)?;

@@ -13,9 +13,9 @@ use crate::page::{Done, PageContent};
 use crate::pages::record_page::{self, RecordPage, address_of, name_of};
 use crate::parts::{Cell, Choice, CompleteForm, Confirm, Fact, Tone};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { pub(super) struct Words {
     section: "Onward releases", "Transmissions à un tiers";
@@ -46,7 +46,7 @@ texts! { pub(super) struct Words {
 } }
 
 /// The id is that of the request or of its answer.
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let id: RecordId = visit.parsed_id("id")?;
     let releases = Box::pin(Releases::get(visit, |it| it.request == Some(id) || it.grant == Some(id))).await?;
@@ -95,7 +95,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
 }
 
 /// Says that the partner that asked cannot see this ministry's decision. Empty if it can.
-async fn unseen_decision(visit: &Visit, release: &OnwardRelease, status: Status) -> Result<String, Problem> {
+async fn unseen_decision(visit: &RequestContext, release: &OnwardRelease, status: Status) -> Result<String, Problem> {
     let is_decided = matches!(status, Status::Granted | Status::GrantedAsLead | Status::Refused);
     let Some(grant) = release.grant.filter(|grant| is_decided && grant.originator() == visit.person.member) else {
         return Ok(String::new());
@@ -112,7 +112,7 @@ async fn unseen_decision(visit: &Visit, release: &OnwardRelease, status: Status)
     })
 }
 
-fn about(visit: &Visit, releases: &Releases, release: &OnwardRelease) -> Vec<Fact> {
+fn about(visit: &RequestContext, releases: &Releases, release: &OnwardRelease) -> Vec<Fact> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let address = address_of(release.record).filter(|_| releases.is_held(release.record)).unwrap_or_default();
     let record = Cell::link(name_of(language, &releases.titles, release.record), address);
@@ -130,7 +130,7 @@ fn about(visit: &Visit, releases: &Releases, release: &OnwardRelease) -> Vec<Fac
     about
 }
 
-fn form(visit: &Visit, release: &OnwardRelease) -> CompleteForm {
+fn form(visit: &RequestContext, release: &OnwardRelease) -> CompleteForm {
     let (language, words) = (visit.language, Words::of(visit.language));
     let uses = IntendedUse::ALL.map(|it| {
         let choice = Choice::new(it.as_str(), capitalised(&language.term("use", it.as_str())));
@@ -146,7 +146,7 @@ fn form(visit: &Visit, release: &OnwardRelease) -> CompleteForm {
     CompleteForm::new(visit.form(), items, confirm)
 }
 
-pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let words = Words::of(visit.language);
     let (request, reason): (RecordId, _) = (visit.parsed_id("id")?, visit.typed("purpose"));
     let approval = match visit.typed("grant") {

@@ -14,8 +14,8 @@ use crate::language::Language;
 use crate::pages::record_page;
 use crate::parts::{Cell, Tone};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::texts;
-use crate::visit::Visit;
 
 /// How many pending approvals are searched.
 const PENDING_MAX: usize = 1000;
@@ -116,7 +116,10 @@ pub(super) struct Releases {
 }
 
 impl Releases {
-    pub(super) async fn get(visit: &Visit, is_wanted: impl Fn(&OnwardRelease) -> bool + Send) -> Result<Self, Problem> {
+    pub(super) async fn get(
+        visit: &RequestContext,
+        is_wanted: impl Fn(&OnwardRelease) -> bool + Send,
+    ) -> Result<Self, Problem> {
         let (node, member) = (visit.node(), visit.person.member);
         let mut all = OnwardRelease::all(node).await?;
         all.retain(is_wanted);

@@ -8,9 +8,9 @@ use crate::page::{Done, PageContent};
 use crate::pages::list::breadcrumbs;
 use crate::parts::{CompleteForm, Confirm, FormPage};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Register a request to delist {}", "Enregistrer une demande de radiation de {}";
@@ -29,7 +29,7 @@ texts! { struct Words {
     registered: "The request has been registered and awaits your ministry’s reply.", "La demande a été enregistrée et attend la réponse de votre ministère.";
 } }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     if visit.person.role != Role::Operator {
         return Err(Problem::OtherRole);
@@ -53,7 +53,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         .breadcrumbs(breadcrumbs(language, &entry)))
 }
 
-pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let day = |name: &str| visit.language.read_day(visit.typed(name)).map_err(|why| Problem::field(name, why));
     let new = NewDelistingRequest {
         entry: visit.parsed_id("id")?,

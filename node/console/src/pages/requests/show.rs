@@ -12,9 +12,9 @@ use crate::page::{Done, PageContent};
 use crate::pages::tasks::tick;
 use crate::parts::{Cell, CompleteForm, Confirm, Fact, Item};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Request to delist {}", "Demande de radiation de {}";
@@ -67,7 +67,7 @@ struct Answer {
     delist: Cell,
 }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let request = request_of(visit).await?;
     let can_answer = visit.person.role == Role::Operator && is_to_answer(visit, &request);
@@ -113,7 +113,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
 }
 
 /// Whether sending the request is this person's task.
-async fn is_to_send(visit: &Visit, request: &DelistingRequest) -> Result<bool, Problem> {
+async fn is_to_send(visit: &RequestContext, request: &DelistingRequest) -> Result<bool, Problem> {
     if request.state != DelistingState::NotSent {
         return Ok(false);
     }
@@ -122,7 +122,7 @@ async fn is_to_send(visit: &Visit, request: &DelistingRequest) -> Result<bool, P
     Ok(!Tasks::list(visit.node(), &filter, 1, "").await?.tasks.is_empty())
 }
 
-pub(in crate::pages) fn facts(visit: &Visit, request: &DelistingRequest) -> Vec<Fact> {
+pub(in crate::pages) fn facts(visit: &RequestContext, request: &DelistingRequest) -> Vec<Fact> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let text = |label: &str, text: &str| (!text.is_empty()).then(|| Fact::new(label, text));
     let from = (!request.from.is_empty()).then(|| Cell::from(request.from.as_str()).note(words.from_note));
@@ -142,7 +142,7 @@ pub(in crate::pages) fn facts(visit: &Visit, request: &DelistingRequest) -> Vec<
     facts.into_iter().flatten().collect()
 }
 
-pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let words = Words::of(visit.language);
     let DelistingRequest { id, proposer, state, .. } = request_of(visit).await?;
     let to = format!("/requests/{id}");
@@ -158,7 +158,7 @@ pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
 }
 
 /// The request in the address.
-async fn request_of(visit: &Visit) -> Result<DelistingRequest, Problem> {
+async fn request_of(visit: &RequestContext) -> Result<DelistingRequest, Problem> {
     let id: RecordId = visit.parsed_id("id")?;
     let found = DelistingRequest::all(visit.node()).await?.into_iter().find(|request| request.id == id);
     found.ok_or(Problem::Missing)

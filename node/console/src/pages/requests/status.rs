@@ -12,7 +12,7 @@ use super::words::Words;
 use crate::language::Language;
 use crate::parts::{Cell, Tone};
 use crate::problem::Problem;
-use crate::visit::Visit;
+use crate::request_context::RequestContext;
 
 /// Why the other state does not see a request, or its refusal, that two people decided to send.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -24,7 +24,10 @@ pub(in crate::pages) struct NotSent {
 
 impl NotSent {
     /// Has only the requests that were approved and are not sent, or whose refusal is. No record is opened.
-    pub(super) async fn of(visit: &Visit, requests: &[DelistingRequest]) -> Result<BTreeMap<RecordId, Self>, Problem> {
+    pub(super) async fn of(
+        visit: &RequestContext,
+        requests: &[DelistingRequest],
+    ) -> Result<BTreeMap<RecordId, Self>, Problem> {
         let addressee = |request: &DelistingRequest| {
             if request.state == DelistingState::NotSent {
                 return Some((request.id, request.proposer));
@@ -67,7 +70,7 @@ impl NotSent {
 pub(super) struct Names(BTreeMap<EntryId, String>);
 
 impl Names {
-    pub(super) async fn get(visit: &Visit, requests: &[DelistingRequest]) -> Result<Self, Problem> {
+    pub(super) async fn get(visit: &RequestContext, requests: &[DelistingRequest]) -> Result<Self, Problem> {
         let ids: BTreeSet<&EntryId> = requests.iter().map(|request| &request.entry).collect();
         let ids: Vec<EntryId> = ids.into_iter().cloned().collect();
         let entries = Entry::several(visit.node(), &ids).await?;
@@ -81,7 +84,7 @@ impl Names {
     }
 }
 
-pub(super) fn is_to_answer(visit: &Visit, request: &DelistingRequest) -> bool {
+pub(super) fn is_to_answer(visit: &RequestContext, request: &DelistingRequest) -> bool {
     request.state == DelistingState::Waiting && request.proposer == visit.person.member
 }
 

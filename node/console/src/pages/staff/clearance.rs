@@ -12,8 +12,8 @@ use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::parts::{Cell, Choice, FormPage, Item};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::texts;
-use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Default clearance", "Habilitation par défaut";
@@ -33,7 +33,7 @@ fn joined(compartments: &BTreeSet<Compartment>) -> String {
     compartments.iter().map(Compartment::as_str).collect::<Vec<_>>().join(", ")
 }
 
-pub(super) fn fields(visit: &Visit, now: Tier, compartments: &BTreeSet<Compartment>) -> [Item; 2] {
+pub(super) fn fields(visit: &RequestContext, now: Tier, compartments: &BTreeSet<Compartment>) -> [Item; 2] {
     let words = Words::of(visit.language);
     let highest = visit.node().row().ceiling.max(now);
     let tiers = Tier::ALL.into_iter().filter(|tier| *tier <= highest).map(|tier| {
@@ -50,7 +50,7 @@ pub(super) fn fields(visit: &Visit, now: Tier, compartments: &BTreeSet<Compartme
     ]
 }
 
-pub(super) fn read(visit: &Visit) -> Result<Clearance, Problem> {
+pub(super) fn read(visit: &RequestContext) -> Result<Clearance, Problem> {
     let words = Words::of(visit.language);
     let tier = visit.typed("tier").parse().map_err(|_| Problem::field("tier", words.no_tier))?;
     let names = visit.typed("compartments").split(',').map(str::trim).filter(|name| !name.is_empty());
@@ -61,14 +61,14 @@ pub(super) fn read(visit: &Visit) -> Result<Clearance, Problem> {
     })
 }
 
-pub(super) async fn show_default(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show_default(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (words, table) = (Words::of(visit.language), StaffTable::get(visit).await?);
     let items = fields(visit, table.people.default.tier, &table.people.default.compartments);
     let page = FormPage { intro: words.intro.to_owned(), ask: table.form(visit, items.into()) };
     PageContent::new(words.title, HighestMarking::default(), &page)
 }
 
-pub(super) async fn send_default(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send_default(visit: &RequestContext) -> Result<Done, Problem> {
     let table = StaffTable::get(visit).await?;
     table.request(visit, &People { default: read(visit)?, ..table.people.clone() }, visit.path.clone()).await
 }

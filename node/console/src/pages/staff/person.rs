@@ -10,8 +10,8 @@ use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::parts::{Choice, FormPage, Item};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 /// The hidden field with the name of the person who is changed. Empty for a new one.
 const EXISTING: &str = "existing";
@@ -33,7 +33,7 @@ texts! { struct Words {
     remove_note: "A comity certificate in this name stays valid, with the default clearance, until your administrator revokes it.", "Un certificat comity établi à ce nom reste valable, avec l’habilitation par défaut, tant que votre administrateur ne l’a pas révoqué.";
 } }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let words = Words::of(visit.language);
     let table = StaffTable::get(visit).await?;
     let name = if visit.typed.is_empty() { visit.asked("name") } else { visit.typed(EXISTING) };
@@ -58,7 +58,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     PageContent::new(title, HighestMarking::default(), &page)
 }
 
-pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let words = Words::of(visit.language);
     let table = StaffTable::get(visit).await?;
     let mut people = table.people.clone();
@@ -79,7 +79,7 @@ pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
     table.request(visit, &people, address(&visit.path, [("name", visit.typed(EXISTING))])).await
 }
 
-fn read(visit: &Visit) -> Result<Person, Problem> {
+fn read(visit: &RequestContext) -> Result<Person, Problem> {
     let Clearance { tier, compartments } = clearance::read(visit)?;
     let display_name = Some(visit.typed("display_name").to_owned()).filter(|name| !name.is_empty());
     Ok(Person { tier, compartments, display_name, sees_titles: !visit.typed("sees_titles").is_empty() })

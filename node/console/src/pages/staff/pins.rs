@@ -12,8 +12,8 @@ use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::parts::{Cell, Change, CompleteForm, Confirm, Fact, Item, Row, Table};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 pub(super) const PATH: &str = "/staff/keys";
 /// The hidden field with the version that the page shows.
@@ -60,7 +60,7 @@ struct Keys {
     form: Option<CompleteForm>,
 }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let found = PinnedKeys::get(visit.node()).await?;
     let colleague =
@@ -92,7 +92,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     PageContent::new(words.title, HighestMarking::default(), &page)?.with_undecided(visit, PINS).await
 }
 
-pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     PinnedKeys::confirm(visit.node(), visit.typed(VERSION).parse().unwrap_or_default()).await?;
     Ok(Done::new(PATH, Words::of(visit.language).confirmed))
 }

@@ -7,9 +7,9 @@ use comity_core::clearance::People;
 use crate::page::Done;
 use crate::parts::{CompleteForm, Confirm, Item};
 use crate::problem::{Problem, invalid_field};
+use crate::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::texts;
-use crate::visit::Visit;
 
 /// The hidden field with the version that a form shows.
 const VERSION: &str = "version";
@@ -32,7 +32,7 @@ pub(super) struct StaffTable {
 }
 
 impl StaffTable {
-    pub(super) async fn get(visit: &Visit) -> Result<Self, Problem> {
+    pub(super) async fn get(visit: &RequestContext) -> Result<Self, Problem> {
         match Policy::get_people(visit.node()).await {
             Ok(applied) => Ok(Self { people: applied.people()?, applied: Some(applied) }),
             Err(error) if error.code() == Some(StatusCode::NotFound) => {
@@ -46,14 +46,19 @@ impl StaffTable {
         self.applied.as_ref().map_or(0, |applied| applied.version.unsigned_abs())
     }
 
-    pub(super) fn form(&self, visit: &Visit, items: Vec<Item>) -> CompleteForm {
+    pub(super) fn form(&self, visit: &RequestContext, items: Vec<Item>) -> CompleteForm {
         let words = Words::of(visit.language);
         let confirm = Confirm::new(visit.language, words.sentence, words.button);
         CompleteForm::new(visit.form(), items, confirm).hidden(VERSION, self.version().to_string())
     }
 
     /// Requests approval of `changed`, which was made from this table with the form at the address `form`.
-    pub(super) async fn request(&self, visit: &Visit, changed: &People, form: String) -> Result<Done, Problem> {
+    pub(super) async fn request(
+        &self,
+        visit: &RequestContext,
+        changed: &People,
+        form: String,
+    ) -> Result<Done, Problem> {
         let words = Words::of(visit.language);
         if visit.typed(VERSION) != self.version().to_string() {
             // What was typed is dropped, since its other fields would undo the newer version.
@@ -69,7 +74,7 @@ impl StaffTable {
 }
 
 /// The node names a field by its path in the whole table, and a form by the end of that path.
-fn in_form(visit: &Visit, problem: Problem) -> Problem {
+fn in_form(visit: &RequestContext, problem: Problem) -> Problem {
     let words = Words::of(visit.language);
     let fields = problem.fields(visit.language).into_iter().map(|(path, description)| {
         match path.rsplit('.').next().unwrap_or_default() {

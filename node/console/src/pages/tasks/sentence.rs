@@ -17,8 +17,8 @@ use crate::motion;
 use crate::pages::gaps::found::KIND;
 use crate::pages::list_work::{GAPS_PATH, LISTS_PATH, gap_address, pair_address};
 use crate::pages::{inquiries, list, record_page, requests};
+use crate::request_context::RequestContext;
 use crate::texts::fill;
-use crate::visit::Visit;
 
 #[derive(Default)]
 pub(in crate::pages) struct Sentence {
@@ -51,7 +51,7 @@ impl Sentence {
 }
 
 /// Describes each task, with at most one call.
-pub(in crate::pages) async fn of_all(visit: &Visit, tasks: &[Task]) -> Vec<Sentence> {
+pub(in crate::pages) async fn of_all(visit: &RequestContext, tasks: &[Task]) -> Vec<Sentence> {
     let approvals: Vec<Approval> = tasks.iter().filter_map(|task| task.approval.as_deref().cloned()).collect();
     let mut acts = visit.approval_sentences(&approvals).await.into_iter();
     let describe = |task: &Task| {

@@ -8,8 +8,8 @@ use crate::language::Language;
 use crate::page::Done;
 use crate::parts::{Cell, Choice, CompleteForm, Confirm, Form};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     printouts: "I have destroyed them", "Je les ai détruites";
@@ -65,20 +65,24 @@ pub(super) fn button(language: Language, tick: Tick, about: Option<&str>) -> Cel
 }
 
 /// The button for the task about an id, while the visitor has that task.
-pub(in crate::pages) async fn offer(visit: &Visit, tick: Tick, about: String) -> Result<Option<Cell>, Problem> {
+pub(in crate::pages) async fn offer(
+    visit: &RequestContext,
+    tick: Tick,
+    about: String,
+) -> Result<Option<Cell>, Problem> {
     let filter = TaskFilter { kind: tick.task_word().to_owned(), about: vec![about.clone()], ..TaskFilter::default() };
     let found = Tasks::list(visit.node(), &filter, 1, "").await?;
     Ok(found.tasks.iter().any(|it| it.tick().is_some()).then(|| button(visit.language, tick, Some(&about))))
 }
 
 /// Who ticked a task off and when, if somebody has.
-pub(super) fn by_whom(visit: &Visit, task: &Task) -> Option<String> {
+pub(super) fn by_whom(visit: &RequestContext, task: &Task) -> Option<String> {
     let by = visit.colleague(&task.ticked_by.as_ref()?.to_string());
     Some(fill(Words::of(visit.language).by, &[&by, &visit.language.time(task.tick_time)]))
 }
 
 /// `tasks` are of one kind. `None` if none of them can be ticked off.
-pub(super) fn form(visit: &Visit, tasks: &[Task]) -> Option<CompleteForm> {
+pub(super) fn form(visit: &RequestContext, tasks: &[Task]) -> Option<CompleteForm> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let tick = tasks.iter().find_map(Task::tick)?;
     let ids: Vec<&str> = tasks.iter().filter(|task| task.tick().is_some()).map(|task| task.about.as_str()).collect();
@@ -97,7 +101,7 @@ pub(super) fn form(visit: &Visit, tasks: &[Task]) -> Option<CompleteForm> {
     Some(form.hidden("tick", tick.as_str()).hidden("undo", if undo { "yes" } else { "" }))
 }
 
-pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let words = Words::of(visit.language);
     let mut ids: Vec<String> = visit.typed.all(IDS).flat_map(|ids| ids.split(',')).map(str::to_owned).collect();
     ids.sort();

@@ -10,9 +10,9 @@ use comity_core::{Role, SpiffeId, Timestamp};
 use crate::fields::address;
 use crate::pages::audit::{figure, rows};
 use crate::parts::{Cell, Table};
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
 use crate::time_zone;
-use crate::visit::Visit;
 
 /// The most rows of a table. The report's file has all.
 const SHOWN: usize = 100;
@@ -92,7 +92,7 @@ texts! { struct Words {
 } }
 
 /// Each table, with a note on the rows that it leaves out.
-pub(super) fn all(visit: &Visit, report: &Report) -> Vec<(Table, String)> {
+pub(super) fn all(visit: &RequestContext, report: &Report) -> Vec<(Table, String)> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let table = |title: &str, columns: &[&'static str], mut rows: Vec<Vec<Cell>>| {
         let more = rows.len().saturating_sub(SHOWN);
@@ -176,7 +176,7 @@ pub(super) fn all(visit: &Visit, report: &Report) -> Vec<(Table, String)> {
 }
 
 /// The table that explains some entries, or else their action.
-fn leaves_of(visit: &Visit, figure: &Figure) -> Cell {
+fn leaves_of(visit: &RequestContext, figure: &Figure) -> Cell {
     let words = Words::of(visit.language);
     let table = match figure.subject.parse() {
         Ok(Section::Sent) => words.sent,
@@ -225,7 +225,7 @@ fn heading(words: &'static Words, kind: &'static str) -> &'static str {
 }
 
 /// A person, a party or an address.
-fn who(visit: &Visit, name: &str, nobody: &str) -> Cell {
+fn who(visit: &RequestContext, name: &str, nobody: &str) -> Cell {
     match name {
         "" => nobody.into(),
         _ if name.parse::<SpiffeId>().is_ok() => visit.colleague(name).into(),
@@ -234,7 +234,7 @@ fn who(visit: &Visit, name: &str, nobody: &str) -> Cell {
 }
 
 /// What was changed, and how.
-fn change(visit: &Visit, Figure { object, kind, .. }: &Figure) -> [Cell; 2] {
+fn change(visit: &RequestContext, Figure { object, kind, .. }: &Figure) -> [Cell; 2] {
     let language = visit.language;
     let thing = |name: &str| Cell { to: String::new(), ..rows::thing(language, &Titles::default(), name, false) };
     match kind.as_str() {

@@ -15,9 +15,9 @@ use crate::pages::partners::{form, preview};
 use crate::parts::{Cell, Fact, Table};
 use crate::permission::Access;
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Choose what the members of {} may see", "Définir la politique de partage du groupe {}";
@@ -32,7 +32,7 @@ texts! { struct Words {
     lost: "Records with less access", "Documents à accès réduit";
 } }
 
-pub(in crate::pages::partners) async fn show_form(visit: &Visit) -> Result<PageContent, Problem> {
+pub(in crate::pages::partners) async fn show_form(visit: &RequestContext) -> Result<PageContent, Problem> {
     ensure_officer(visit)?;
     let (language, words) = (visit.language, Words::of(visit.language));
     let group = group::of(visit).await?.including_suspended();
@@ -50,12 +50,12 @@ pub(in crate::pages::partners) async fn show_form(visit: &Visit) -> Result<PageC
     Ok(page.breadcrumbs(group::breadcrumbs(language, Some(&group.name))))
 }
 
-pub(in crate::pages::partners) async fn send_form(visit: &Visit) -> Result<Done, Problem> {
+pub(in crate::pages::partners) async fn send_form(visit: &RequestContext) -> Result<Done, Problem> {
     let group = with_partners(visit).await?;
     Ok(Done::go_on(form::address_of(&format!("{}/preview", group::address(&group.name)), &form::chosen(visit)?)))
 }
 
-pub(in crate::pages::partners) async fn show_preview(visit: &Visit) -> Result<PageContent, Problem> {
+pub(in crate::pages::partners) async fn show_preview(visit: &RequestContext) -> Result<PageContent, Problem> {
     ensure_officer(visit)?;
     let (language, words, shared) = (visit.language, Words::of(visit.language), preview::Words::of(visit.language));
     let (group, then) = (with_partners(visit).await?, form::chosen(visit)?);
@@ -98,7 +98,7 @@ pub(in crate::pages::partners) async fn show_preview(visit: &Visit) -> Result<Pa
     Ok(page.breadcrumbs(group::breadcrumbs(language, Some(&group.name))))
 }
 
-pub(in crate::pages::partners) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(in crate::pages::partners) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let (group, chosen) = (with_partners(visit).await?, form::chosen(visit)?);
     let in_force = Policy::in_force(visit.node()).await?;
     preview::ensure_unchanged(visit, &versions(&group, &in_force))?;
@@ -108,7 +108,7 @@ pub(in crate::pages::partners) async fn send(visit: &Visit) -> Result<Done, Prob
 }
 
 /// The group in the address, if it has an active partner.
-async fn with_partners(visit: &Visit) -> Result<PartyGroup, Problem> {
+async fn with_partners(visit: &RequestContext) -> Result<PartyGroup, Problem> {
     let group = Some(group::of(visit).await?).filter(|group| !group.parties.is_empty());
     group.ok_or_else(|| Problem::field("records", Words::of(visit.language).empty))
 }

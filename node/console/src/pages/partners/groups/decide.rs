@@ -10,9 +10,9 @@ use crate::page::{Done, PageContent};
 use crate::pages::partners::policy::{InForce, ensure_officer};
 use crate::parts::{Choice, CompleteForm, Confirm, Item};
 use crate::problem::{Problem, invalid_field};
+use crate::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Decide on new members of {}", "Statuer sur les nouveaux membres de {}";
@@ -44,7 +44,7 @@ struct Decide {
     offer: Option<CompleteForm>,
 }
 
-pub(in crate::pages::partners) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(in crate::pages::partners) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     ensure_officer(visit)?;
     let (language, words) = (visit.language, Words::of(visit.language));
     let group = group::of(visit).await?;
@@ -72,7 +72,7 @@ pub(in crate::pages::partners) async fn show(visit: &Visit) -> Result<PageConten
         .await
 }
 
-pub(in crate::pages::partners) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(in crate::pages::partners) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let name = visit.parsed_id("group")?;
     let parties: Vec<MemberId> = visit.typed.all("parties").filter_map(|party| party.parse().ok()).collect();

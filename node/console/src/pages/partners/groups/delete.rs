@@ -9,8 +9,8 @@ use crate::page::{Done, PageContent};
 use crate::pages::partners::policy::ensure_officer;
 use crate::parts::{CompleteForm, Confirm, FormPage};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Delete the group {}", "Supprimer le groupe {}";
@@ -19,7 +19,7 @@ texts! { struct Words {
     deleted: "The group {} has been deleted. Its members keep their policies.", "Le groupe {} a été supprimé. Ses membres conservent leur politique.";
 } }
 
-pub(in crate::pages::partners) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(in crate::pages::partners) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     ensure_officer(visit)?;
     let (language, words) = (visit.language, Words::of(visit.language));
     let name = group::of(visit).await?.name;
@@ -32,7 +32,7 @@ pub(in crate::pages::partners) async fn show(visit: &Visit) -> Result<PageConten
     Ok(page.breadcrumbs(group::breadcrumbs(language, Some(&name))))
 }
 
-pub(in crate::pages::partners) async fn send(visit: &Visit) -> Result<Done, Problem> {
+pub(in crate::pages::partners) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let name: GroupName = visit.parsed_id("group")?;
     PartyGroups::delete(visit.node(), &name).await?;
     Ok(Done::new("/groups", fill(Words::of(visit.language).deleted, &[&visit.language.group(&name)])))

@@ -7,8 +7,8 @@ use comity_core::party_group::{GroupName, PartyGroup};
 use crate::language::Language;
 use crate::pages::partners::policy::{InForce, partners_breadcrumb};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::texts;
-use crate::visit::Visit;
 
 texts! { struct Words {
     groups: "Groups of partners", "Groupes de partenaires";
@@ -22,7 +22,7 @@ pub(in crate::pages::partners) async fn all(node: &Node) -> Result<Vec<PartyGrou
 }
 
 /// The group in the address.
-pub(super) async fn of(visit: &Visit) -> Result<PartyGroup, Problem> {
+pub(super) async fn of(visit: &RequestContext) -> Result<PartyGroup, Problem> {
     let name: GroupName = visit.parsed_id("group")?;
     all(visit.node()).await?.into_iter().find(|group| group.name == name).ok_or(Problem::Missing)
 }

@@ -12,8 +12,8 @@ use crate::page::PageContent;
 use crate::pages::partners::policy::partners_breadcrumb;
 use crate::parts::{Cell, Listing, Table, Tone};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::texts;
-use crate::visit::Visit;
 
 texts! { struct Words {
     intro: "A group lets you set one sharing policy for several partners. Membership alone gives no access, and partners cannot see your groups.", "Un groupe permet de définir une même politique de partage pour plusieurs partenaires. L’appartenance à un groupe ne donne par elle-même aucun accès, et les partenaires ne voient pas vos groupes.";
@@ -37,7 +37,7 @@ struct List {
     listing: Listing,
 }
 
-pub(in crate::pages::partners) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(in crate::pages::partners) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let (in_force, groups) = try_join!(Policy::in_force_with_texts(visit.node()), group::all(visit.node()))?;
     let rows = groups.iter().map(|group| {

@@ -13,9 +13,9 @@ use crate::page::{Done, PageContent};
 use crate::pages::partners::policy::ensure_officer;
 use crate::parts::{Choice, CompleteForm, Confirm, FormPage, Item};
 use crate::problem::{FormError, Problem, invalid_field};
+use crate::request_context::RequestContext;
 use crate::roster;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     create: "Create a group", "Créer un groupe";
@@ -38,7 +38,7 @@ texts! { struct Words {
 /// The field with the members that the group had when the form was made.
 const BEFORE: &str = "before";
 
-pub(in crate::pages::partners) async fn show_new(visit: &Visit) -> Result<PageContent, Problem> {
+pub(in crate::pages::partners) async fn show_new(visit: &RequestContext) -> Result<PageContent, Problem> {
     ensure_officer(visit)?;
     let (language, words) = (visit.language, Words::of(visit.language));
     let name = visit.field("name", words.name).hint(words.name_hint);
@@ -47,7 +47,7 @@ pub(in crate::pages::partners) async fn show_new(visit: &Visit) -> Result<PageCo
     Ok(page.breadcrumbs(group::breadcrumbs(language, None)))
 }
 
-pub(in crate::pages::partners) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(in crate::pages::partners) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     ensure_officer(visit)?;
     let (language, group) = (visit.language, editable(visit).await?);
     let members = members_of(&group);
@@ -57,7 +57,11 @@ pub(in crate::pages::partners) async fn show(visit: &Visit) -> Result<PageConten
     Ok(page.breadcrumbs(group::breadcrumbs(language, Some(&group.name))))
 }
 
-async fn form(visit: &Visit, mut items: Vec<Item>, members: &BTreeSet<MemberId>) -> Result<CompleteForm, Problem> {
+async fn form(
+    visit: &RequestContext,
+    mut items: Vec<Item>,
+    members: &BTreeSet<MemberId>,
+) -> Result<CompleteForm, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     // Members that are suspended or outside the coalition stay in the group unless somebody unticks them.
     let mut offered = roster::others(visit).await?;
@@ -73,7 +77,7 @@ async fn form(visit: &Visit, mut items: Vec<Item>, members: &BTreeSet<MemberId>)
     Ok(CompleteForm::new(visit.form(), items, Confirm::new(language, words.sentence, words.save)))
 }
 
-pub(in crate::pages::partners) async fn create(visit: &Visit) -> Result<Done, Problem> {
+pub(in crate::pages::partners) async fn create(visit: &RequestContext) -> Result<Done, Problem> {
     let words = Words::of(visit.language);
     let (members, errors) = read(visit);
     let refuse = |why: String| Problem::Fields([vec![invalid_field("name", why)], errors.clone()].concat());
@@ -86,7 +90,7 @@ pub(in crate::pages::partners) async fn create(visit: &Visit) -> Result<Done, Pr
     save(visit, &name, members, errors).await
 }
 
-pub(in crate::pages::partners) async fn replace(visit: &Visit) -> Result<Done, Problem> {
+pub(in crate::pages::partners) async fn replace(visit: &RequestContext) -> Result<Done, Problem> {
     let (language, group) = (visit.language, editable(visit).await?);
     let (now, (members, mut errors)) = (members_of(&group), read(visit));
     if visit.typed(BEFORE) != codes(&now) && members != now {
@@ -97,7 +101,7 @@ pub(in crate::pages::partners) async fn replace(visit: &Visit) -> Result<Done, P
 }
 
 async fn save(
-    visit: &Visit,
+    visit: &RequestContext,
     name: &GroupName,
     members: BTreeSet<MemberId>,
     errors: Vec<FormError>,
@@ -110,7 +114,7 @@ async fn save(
 }
 
 /// The members that were ticked or typed, without the person's own state, and the errors.
-fn read(visit: &Visit) -> (BTreeSet<MemberId>, Vec<FormError>) {
+fn read(visit: &RequestContext) -> (BTreeSet<MemberId>, Vec<FormError>) {
     let (words, mut errors) = (Words::of(visit.language), Vec::new());
     let mut members: BTreeSet<MemberId> = visit.typed.all("members").filter_map(|code| code.parse().ok()).collect();
     for line in
@@ -128,7 +132,7 @@ fn read(visit: &Visit) -> (BTreeSet<MemberId>, Vec<FormError>) {
     (members, errors)
 }
 
-async fn editable(visit: &Visit) -> Result<PartyGroup, Problem> {
+async fn editable(visit: &RequestContext) -> Result<PartyGroup, Problem> {
     Some(group::of(visit).await?).filter(|group| !group.name.is_all()).ok_or(Problem::Missing)
 }
 

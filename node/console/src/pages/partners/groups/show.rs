@@ -12,8 +12,8 @@ use crate::page::PageContent;
 use crate::pages::partners::policy::InForce;
 use crate::parts::{Cell, Listing, Table, Tone};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Group {}", "Groupe {}";
@@ -50,7 +50,7 @@ struct One {
     members: Listing,
 }
 
-pub(in crate::pages::partners) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+pub(in crate::pages::partners) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let in_force = Policy::in_force_with_texts(visit.node()).await?;
     let group = group::of(visit).await?;

@@ -15,8 +15,8 @@ use crate::pages::editor::step::Context;
 use crate::pages::editor::{marking, occurrence};
 use crate::parts::{Cell, Choice};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     numbered: "Incident {}", "Incident {}";
@@ -47,7 +47,7 @@ const RECORDED: &str = "recorded";
 const RECORDED_MAX: usize = 1_000;
 
 /// The incidents that can be cited. A partner's are not offered: only their originator may publish what they say.
-pub(crate) async fn recorded(visit: &Visit) -> Result<Vec<Record>, Problem> {
+pub(crate) async fn recorded(visit: &RequestContext) -> Result<Vec<Record>, Problem> {
     let (mut incidents, _) =
         Record::list(visit.node(), &RecordFilter::of_kind(RecordKind::Incident), RECORDED_MAX).await?;
     incidents.retain(|it| it.originator == visit.person.member && !it.is_withdrawn_or_recalled());
@@ -55,7 +55,7 @@ pub(crate) async fn recorded(visit: &Visit) -> Result<Vec<Record>, Problem> {
 }
 
 /// The attacks that listed entries name. If the node cannot say, the page works without them.
-pub(crate) async fn listed(visit: &Visit) -> Vec<ListedAttack> {
+pub(crate) async fn listed(visit: &RequestContext) -> Vec<ListedAttack> {
     if visit.node().row().voting { ListedAttack::list(visit.node()).await.unwrap_or_default() } else { Vec::new() }
 }
 
@@ -118,7 +118,7 @@ fn add_attribution(reader: &Reader, at: &str, mention: &mut IncidentMention) {
 }
 
 /// The link to the proposal's marking, if the selected incident could not be cited.
-pub(crate) fn remedy(visit: &Visit, proposal: &Record) -> Option<Cell> {
+pub(crate) fn remedy(visit: &RequestContext, proposal: &Record) -> Option<Cell> {
     let is_refused = visit.problem.as_ref()?.fields(visit.language).iter().any(|(field, _)| *field == RECORDED);
     is_refused.then(|| marking::link(visit.language, proposal, &format!("{}?page={PAGE}", visit.path)))
 }

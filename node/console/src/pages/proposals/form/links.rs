@@ -13,8 +13,8 @@ use crate::pages::editor::step::Context;
 use crate::pages::editor::step_page::THEN;
 use crate::parts::{Cell, Choice, field_id};
 use crate::problem::Problem;
+use crate::request_context::RequestContext;
 use crate::texts::{fill, texts};
-use crate::visit::Visit;
 
 texts! { struct Words {
     numbered: "Link {}", "Lien {}";
@@ -70,7 +70,7 @@ fn particulars(language: Language, entry: &Entry) -> Vec<String> {
 }
 
 /// The link to the results, if the form was sent to search and not to be saved.
-pub(crate) fn search_results(visit: &Visit) -> Option<Cell> {
+pub(crate) fn search_results(visit: &RequestContext) -> Option<Cell> {
     let is_search = visit.typed(THEN) == SEARCH;
     is_search.then(|| Cell::link(Words::of(visit.language).results, format!("#{}", field_id(LIST))))
 }

@@ -24,7 +24,7 @@ pub(crate) const TOKEN: &str = "form_token";
 pub(crate) const REQUEST_ID: &str = "request_id";
 
 /// The input of a page's functions.
-pub(crate) struct Visit {
+pub(crate) struct RequestContext {
     pub(crate) language: Language,
     /// The signed-in person.
     pub(crate) person: Person,
@@ -48,7 +48,7 @@ pub(crate) struct Visit {
     pub(crate) has_form: AtomicBool,
 }
 
-impl Visit {
+impl RequestContext {
     /// The connection to the node, as this person and with the request id of the form. Errors of its calls are converted by `?`.
     pub(crate) fn node(&self) -> &Node {
         &self.node
