@@ -19,7 +19,7 @@ use std::path::PathBuf;
 use clap::Subcommand;
 use comity_core::MemberId;
 use comity_core::list::{Motion, ReplacedKeys};
-use comity_core::rule::{BallotKind, Rule};
+use comity_core::members::rule::{BallotKind, Rule};
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use comity_system::roster_files::read_genesis;

@@ -2,7 +2,9 @@
 
 use comity_client::answer::PartyGroups;
 use comity_core::document::Document;
-use comity_core::party_group::{Expansion, GroupName, InvalidPartyOrGroup, PartyGroup, PartyOrGroup, UnusableGroup};
+use comity_core::members::party_group::{
+    Expansion, GroupName, InvalidPartyOrGroup, PartyGroup, PartyOrGroup, UnusableGroup,
+};
 use comity_core::{MemberId, RecordKind, VersionId};
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;

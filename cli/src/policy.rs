@@ -11,7 +11,7 @@ use clap::Subcommand;
 use comity_client::StatusCode;
 use comity_client::answer::{Policy, PolicyCheck, Simulation};
 use comity_core::counted;
-use comity_core::party_group::PartyOrGroup;
+use comity_core::members::party_group::PartyOrGroup;
 use comity_core::{MemberId, RecordId};
 use comity_offline::failure::Failure;
 use comity_offline::page::{Page, clean, table};

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use comity_core::genesis::Genesis;
-use comity_core::roster::node_id;
+use comity_core::members::genesis::Genesis;
+use comity_core::members::roster::node_id;
 use comity_core::{MemberId, Role};
 use comity_demo::federation::Federation;
 use comity_proto::v1;

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use comity_cli::NODE_PROCESS;
 use comity_client::anchors;
 use comity_core::list::ListState;
-use comity_core::rule::Rules;
+use comity_core::members::rule::Rules;
 use comity_core::{MemberId, Role};
 use comity_demo::federation::{Federation, FederationError, NodeProgram, Plan};
 pub use comity_demo::ports::free_ports;

@@ -10,8 +10,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use comity_core::Timestamp;
-use comity_core::genesis::{Genesis, GenesisDocument};
-use comity_core::rule::{BallotKind, Rule};
+use comity_core::members::genesis::{Genesis, GenesisDocument};
+use comity_core::members::rule::{BallotKind, Rule};
 use comity_demo::federation::Federation;
 
 pub use self::copy::copy_list;

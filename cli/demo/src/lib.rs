@@ -24,7 +24,7 @@ use comity_cli::{DemoOptions, Demonstrating, Failure, NODE_PROCESS, Output, stop
 use comity_console::Tour;
 use comity_core::Role;
 use comity_core::list::ListState;
-use comity_core::rule::Rules;
+use comity_core::members::rule::Rules;
 use federation::{Federation, FederationError, NodeProgram, Plan};
 use net::{Net, cities};
 use site::Site;

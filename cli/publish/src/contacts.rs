@@ -4,7 +4,7 @@
 use std::io::{self, Write};
 
 use comity_core::MemberId;
-use comity_core::contact::Contact;
+use comity_core::members::contact::Contact;
 use serde::Serialize;
 
 use crate::proven::Proven;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::thread::{self, JoinHandle};
 
 use comity_core::export::{CheckedBefore, Known, UnprovenExport};
-use comity_core::genesis::Genesis;
+use comity_core::members::genesis::Genesis;
 
 use crate::error::PublishError;
 use crate::folder::{How, Published, replace};

@@ -6,12 +6,12 @@ use std::sync::{Arc, OnceLock};
 
 use comity_core::canonical::Hex32;
 use comity_core::consolidated_text::{ConsolidatedText, FollowedText};
-use comity_core::contact::Contact;
 use comity_core::export::{
     CheckedBefore, Known, ListExport, PublicEntry, PublishedStatus, UnprovenExport, VerifiedList,
 };
-use comity_core::genesis::Genesis;
 use comity_core::list::{Authority, EntryId, EntryTexts, Measure, Publication, PublishedEvent, Statement};
+use comity_core::members::contact::Contact;
+use comity_core::members::genesis::Genesis;
 use comity_core::merkle::MerkleLog;
 use comity_core::proposal::PublicPart;
 use comity_core::{MemberId, Timestamp};

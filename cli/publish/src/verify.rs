@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use comity_core::canonical::{self, Hex32, InvalidJson};
 use comity_core::export::{Known, UnprovenExport};
-use comity_core::genesis::Genesis;
+use comity_core::members::genesis::Genesis;
 use comity_system::parallel::map_in_parallel;
 use serde::Deserialize;
 

@@ -11,7 +11,7 @@ use comity_core::TrustDomain;
 use comity_core::access::parse_log_origin;
 use comity_core::canonical::Hex32;
 use comity_core::checkpoint::SignedCheckpoint;
-use comity_core::genesis::{Genesis, RosterMember};
+use comity_core::members::genesis::{Genesis, RosterMember};
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use comity_system::file::{read_bounded, write_whole};

@@ -13,7 +13,7 @@ use comity_client::log_proof::Older;
 use comity_core::access::{Attested, LogRoster};
 use comity_core::checkpoint::SignedCheckpoint;
 use comity_core::export::VerifiedList;
-use comity_core::genesis::Genesis;
+use comity_core::members::genesis::Genesis;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use comity_offline::known_voters::{self, ComparedOption};

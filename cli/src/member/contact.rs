@@ -3,8 +3,8 @@
 use clap::Args;
 use comity_client::signing;
 use comity_core::Violations;
-use comity_core::contact::Contact;
 use comity_core::list::{ChangeContact, Command};
+use comity_core::members::contact::Contact;
 use comity_offline::failure::Failure;
 
 use crate::client_errors::Explained as _;

@@ -1,6 +1,6 @@
 //! A person confirms a federation by the first digits of its name, which came through a separate channel.
 
-use comity_core::genesis::Genesis;
+use comity_core::members::genesis::Genesis;
 use comity_import::text;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;

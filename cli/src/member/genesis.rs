@@ -4,9 +4,9 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use comity_core::counted;
-use comity_core::genesis::{Genesis, GenesisDocument, RosterMember};
 use comity_core::list::ListState;
-use comity_core::rule::{BallotKind, Rule, Rules};
+use comity_core::members::genesis::{Genesis, GenesisDocument, RosterMember};
+use comity_core::members::rule::{BallotKind, Rule, Rules};
 use comity_core::{MemberId, Timestamp};
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
@@ -64,19 +64,19 @@ pub(crate) struct GenesisOptions {
 
 fn parse_endpoint(text: &str) -> Result<(MemberId, String), String> {
     let (member, endpoint) = text.split_once('=').ok_or("expected CODE=HOST:PORT, such as FR=node.fr.example:7101")?;
-    Ok((member.parse().map_err(|e: comity_core::member::InvalidMemberId| e.to_string())?, endpoint.to_owned()))
+    Ok((member.parse().map_err(|e: comity_core::members::member::InvalidMemberId| e.to_string())?, endpoint.to_owned()))
 }
 
 fn parse_implements(text: &str) -> Result<(MemberId, MemberId), String> {
     let (member, body) = text.split_once('=').ok_or("expected CODE=BODY, such as FR=EU")?;
-    let code = |text: &str| text.parse().map_err(|e: comity_core::member::InvalidMemberId| e.to_string());
+    let code = |text: &str| text.parse().map_err(|e: comity_core::members::member::InvalidMemberId| e.to_string());
     Ok((code(member)?, code(body)?))
 }
 
 fn parse_rule_for(text: &str) -> Result<(BallotKind, Rule), String> {
     let (kind, rule) = text.split_once('=').ok_or("expected KIND=RULE, such as list=no_objection(period=10)")?;
-    let kind = kind.parse().map_err(|e: comity_core::rule::InvalidBallotKind| e.to_string())?;
-    Ok((kind, rule.parse().map_err(|e: comity_core::rule::InvalidRule| e.to_string())?))
+    let kind = kind.parse().map_err(|e: comity_core::members::rule::InvalidBallotKind| e.to_string())?;
+    Ok((kind, rule.parse().map_err(|e: comity_core::members::rule::InvalidRule| e.to_string())?))
 }
 
 pub(super) fn run(options: GenesisOptions, session: &mut Session<'_>) -> Result<(), Failure> {

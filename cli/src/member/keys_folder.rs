@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use comity_core::MemberId;
-use comity_core::roster::{MemberState, Roster};
+use comity_core::members::roster::{MemberState, Roster};
 use comity_identity::key_file;
 use comity_identity::pki::{AUTHORITY_CERTIFICATE_FILE, AUTHORITY_KEY_FILE};
 use comity_offline::exit::Exit;

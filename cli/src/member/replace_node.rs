@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 
 use comity_client::invitation::Invitation;
 use comity_core::dsse::PublicKey;
-use comity_core::roster::{MemberState, MemberStatus};
+use comity_core::members::roster::{MemberState, MemberStatus};
 use comity_core::{KeyId, MemberId};
 use comity_identity::decision_key::DecisionKey;
 use comity_identity::{Authority, SigningKeyFile, passphrase, pki as authority};

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use comity_core::genesis::RosterMember;
+use comity_core::members::genesis::RosterMember;
 use comity_core::{Tier, TrustDomain};
 use comity_identity::{certificate, pki};
 use comity_offline::failure::Failure;

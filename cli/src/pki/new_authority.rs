@@ -5,7 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use comity_core::genesis::RosterMember;
+use comity_core::members::genesis::RosterMember;
 use comity_identity::{Authority, key_file, passphrase, pki};
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;

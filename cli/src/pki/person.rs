@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use comity_core::KeyId;
-use comity_core::roster::PersonName;
+use comity_core::members::roster::PersonName;
 use comity_identity::SigningKeyFile;
 use comity_offline::failure::Failure;
 use comity_offline::page::Page;

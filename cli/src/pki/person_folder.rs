@@ -4,7 +4,7 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
 use comity_client::{Context, ContextsFile};
-use comity_core::genesis::Genesis;
+use comity_core::members::genesis::Genesis;
 use comity_core::{MemberId, Role};
 use comity_identity::key_file;
 use comity_identity::pki::OPERATOR_ENDPOINT_FILE;

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use comity_core::genesis::RosterMember;
+use comity_core::members::genesis::RosterMember;
 use comity_identity::{key_file, public_key};
 use comity_offline::failure::Failure;
 use comity_system::now;

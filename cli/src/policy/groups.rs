@@ -4,7 +4,7 @@ use clap::Subcommand;
 use comity_client::Node;
 use comity_client::answer::PartyGroups;
 use comity_core::MemberId;
-use comity_core::party_group::{GroupName, PartyGroup};
+use comity_core::members::party_group::{GroupName, PartyGroup};
 use comity_offline::failure::Failure;
 use comity_offline::member_codes::joined;
 use comity_offline::page::table;

@@ -3,7 +3,7 @@
 use clap::Args;
 use comity_client::answer::PinnedKeys;
 use comity_core::Role;
-use comity_core::pins::Pins;
+use comity_core::members::pins::Pins;
 use comity_offline::failure::Failure;
 use comity_offline::page::{Page, table};
 

@@ -4,7 +4,7 @@ use comity_client::Coded;
 use comity_client::answer::PoliciesRequest;
 use comity_core::MemberId;
 use comity_core::approval::CautionCode;
-use comity_core::party_group::PartyOrGroup;
+use comity_core::members::party_group::PartyOrGroup;
 use comity_core::policy_preview::PolicyPreview;
 use comity_offline::failure::Failure;
 use comity_offline::page::{Page, Style};

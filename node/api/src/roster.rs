@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use comity_app::Node;
 use comity_core::MemberId;
-use comity_core::genesis::RosterMember;
+use comity_core::members::genesis::RosterMember;
 use comity_identity::{MemberAnchors, SharedTrust, TrustStore};
 use rustls_pki_types::CertificateDer;
 use rustls_pki_types::pem::PemObject as _;
@@ -93,7 +93,7 @@ fn trust_of(node: &Node) -> TrustStore {
     let own = node.members.member();
     anchors.extend(node.members.roster(|roster| {
         let left = roster.iter().filter(|standing| {
-            standing.row.member != own && standing.status != comity_core::roster::MemberStatus::Active
+            standing.row.member != own && standing.status != comity_core::members::roster::MemberStatus::Active
         });
         left.map(|standing| anchors_of(&standing.row)).collect::<Vec<_>>()
     }));

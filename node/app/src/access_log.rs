@@ -21,7 +21,7 @@ use comity_core::access::log_origin;
 use comity_core::access::witness::{incarnation_of, witnesses_needed};
 use comity_core::canonical::Hex32;
 use comity_core::checkpoint::SignedCheckpoint;
-use comity_core::roster::Voter;
+use comity_core::members::roster::Voter;
 use comity_core::{KnownSync, MemberId};
 use comity_store::NationalStore;
 use comity_store::access_log::AccessLog as StoredLog;

@@ -18,9 +18,9 @@ use comity_core::access::witness::answers_needed;
 use comity_core::access::{AccessRecord, AccessedResource};
 use comity_core::checkpoint::{Checkpoint, InvalidCheckpoint, SignedCheckpoint};
 use comity_core::dsse::PublicKey;
+use comity_core::members::roster::MemberStatus;
 use comity_core::peer_problem::WitnessProblem;
 use comity_core::reason::Reason;
-use comity_core::roster::MemberStatus;
 use comity_core::{FieldProblem, KnownSync, MemberId, SpiffeId, Violations};
 use tokio::sync::{Semaphore, watch};
 

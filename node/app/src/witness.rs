@@ -10,7 +10,7 @@ use comity_consensus::{Consensus, WitnessedHead};
 use comity_core::access::witness::{Offered, Opening, Unwitnessed};
 use comity_core::canonical::Hex32;
 use comity_core::checkpoint::{InvalidCheckpoint, SignedCheckpoint};
-use comity_core::genesis::Genesis;
+use comity_core::members::genesis::Genesis;
 use comity_core::{FieldProblem, KnownSync, MemberId, Timestamp, TrustDomain, Violations, merkle};
 use comity_store::NationalStore;
 use comity_store::witness::{Conflict, Witnessed, WitnessedLog};

@@ -196,8 +196,8 @@ impl Config {
         self.metrics.as_ref().map_or(Ok(()), Metrics::check)?;
         self.log.check()?;
         self.consensus.check()?;
-        if !(1..=comity_core::roster::MAX_INCARNATION).contains(&self.incarnation) {
-            return Err(("incarnation", format!("expected 1 to {}", comity_core::roster::MAX_INCARNATION)));
+        if !(1..=comity_core::members::roster::MAX_INCARNATION).contains(&self.incarnation) {
+            return Err(("incarnation", format!("expected 1 to {}", comity_core::members::roster::MAX_INCARNATION)));
         }
         self.exchange.check()?;
         self.store.check()?;

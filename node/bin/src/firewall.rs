@@ -6,7 +6,7 @@ use std::io::Write as _;
 use std::net::ToSocketAddrs as _;
 
 use comity_core::MemberId;
-use comity_core::roster::MemberStatus;
+use comity_core::members::roster::MemberStatus;
 
 use crate::config::Config;
 use crate::config_file::ConfigFile;

@@ -8,8 +8,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use comity_app::Node;
-use comity_core::genesis::Genesis;
-use comity_core::roster::KeptRoster;
+use comity_core::members::genesis::Genesis;
+use comity_core::members::roster::KeptRoster;
 use comity_system::file;
 use tokio_util::sync::CancellationToken;
 

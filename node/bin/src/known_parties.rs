@@ -1,7 +1,7 @@
 //! The other members and recipients, as the node's files have them.
 
-use comity_core::genesis::RosterMember;
-use comity_core::roster::MemberStatus;
+use comity_core::members::genesis::RosterMember;
+use comity_core::members::roster::MemberStatus;
 
 use crate::materials::Materials;
 

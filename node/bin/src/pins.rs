@@ -6,8 +6,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use comity_app::{Node, PinsFile, PinsFileError};
-use comity_core::pins::Pins;
-use comity_core::pins::in_force::PinsVersion;
+use comity_core::members::pins::Pins;
+use comity_core::members::pins::in_force::PinsVersion;
 use tokio_util::sync::CancellationToken;
 
 use crate::config::{Config, ConfigError};

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use comity_core::canonical::Hex32;
 use comity_core::export::{InvitationHeader, Inviter, Known, ListExport, ReadError, ReplayedList, UnprovenExport};
-use comity_core::genesis::Genesis;
+use comity_core::members::genesis::Genesis;
 use comity_core::violation::Violations;
 use comity_proto::v1;
 use comity_proto::v1::invite_response::Part;

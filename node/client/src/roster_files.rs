@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use comity_core::genesis::{Genesis, RosterMember};
+use comity_core::members::genesis::{Genesis, RosterMember};
 use comity_core::{MemberId, SpiffeId, TrustDomain};
 use comity_identity::MemberAnchors;
 use comity_system::roster_files::{RosterFileError, read_row};

@@ -6,9 +6,9 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError, RwLock};
 
 use comity_core::MemberId;
 use comity_core::canonical::Hex32;
-use comity_core::genesis::Genesis;
 use comity_core::list::{Accepted, Checked, CommandId, ListState, Refusal, UsedId};
-use comity_core::roster::{KeptRoster, Roster, member_of_node};
+use comity_core::members::genesis::Genesis;
+use comity_core::members::roster::{KeptRoster, Roster, member_of_node};
 use tokio::sync::{Notify, oneshot, watch};
 
 use crate::annulled::Annulled;

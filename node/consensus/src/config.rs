@@ -4,8 +4,8 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use comity_core::MemberId;
-use comity_core::genesis::Genesis;
 use comity_core::list::ListState;
+use comity_core::members::genesis::Genesis;
 use comity_identity::{Proxy, SharedCredentials, SharedTrust};
 
 /// The configuration of consensus.

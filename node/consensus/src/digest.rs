@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use comity_core::checkpoint::{Checkpoint, SignedCheckpoint};
 use comity_core::export::cosigners_of;
-use comity_core::genesis::Genesis;
-use comity_core::roster::Voters;
+use comity_core::members::genesis::Genesis;
+use comity_core::members::roster::Voters;
 
 /// What a digest is of.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

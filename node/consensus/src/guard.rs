@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use comity_core::canonical::Hex32;
 use comity_core::list::ListState;
-use comity_core::roster::MemberState;
+use comity_core::members::roster::MemberState;
 use comity_core::{MemberId, Role};
 use comity_identity::Peer;
 use openraft::EntryPayload;

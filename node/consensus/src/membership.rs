@@ -4,9 +4,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use comity_core::genesis::Genesis;
 use comity_core::list::ListState;
-use comity_core::roster::{Voters, member_of_node, node_id};
+use comity_core::members::genesis::Genesis;
+use comity_core::members::roster::{Voters, member_of_node, node_id};
 use openraft::BasicNode;
 
 use crate::types::{Membership, NodeId};

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use comity_core::WeakKnownSync;
-use comity_core::roster::member_of_node;
+use comity_core::members::roster::member_of_node;
 use openraft::ChangeMembers;
 use openraft::async_runtime::WatchReceiver as _;
 

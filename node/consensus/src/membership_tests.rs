@@ -4,13 +4,13 @@ use comity_core::testing::{Federation, History, MemberKeys, member, roster_membe
 use super::*;
 
 fn nodes(members: &[&str]) -> BTreeSet<NodeId> {
-    members.iter().map(|code| comity_core::roster::node_id(member(code), 1)).collect()
+    members.iter().map(|code| comity_core::members::roster::node_id(member(code), 1)).collect()
 }
 
 fn membership(configs: &[&[&str]], learners: &[&str]) -> Membership {
     let named = configs.iter().copied().flatten().chain(learners);
     let named: BTreeMap<NodeId, BasicNode> =
-        named.map(|code| (comity_core::roster::node_id(member(code), 1), BasicNode::new(code))).collect();
+        named.map(|code| (comity_core::members::roster::node_id(member(code), 1), BasicNode::new(code))).collect();
     Membership::new(configs.iter().map(|voters| nodes(voters)).collect(), named).unwrap()
 }
 
@@ -70,7 +70,7 @@ fn only_memberships_that_follow_from_the_roster_are_accepted() {
     }
     // A node with the name of another member.
     let mut named: BTreeMap<NodeId, BasicNode> = three.nodes().map(|(node, named)| (*node, named.clone())).collect();
-    named.insert(comity_core::roster::node_id(member("FR"), 1), BasicNode::new("DE"));
+    named.insert(comity_core::members::roster::node_id(member("FR"), 1), BasicNode::new("DE"));
     let stolen = Membership::new(vec![nodes(&["FR", "DE", "CA"])], named).unwrap();
     assert!(!asked_for(&four, &three, &stolen));
     // A new node has no membership, and accepts one with those who always had a vote.
@@ -114,7 +114,7 @@ fn a_federation_that_grew_is_not_shrunk_again() {
 fn steps_lead_to_the_roster_and_then_end() {
     let Lists { four, without, .. } = lists();
     let three = membership(&[&["FR", "DE", "CA"]], &[]);
-    let jp = comity_core::roster::node_id(member("JP"), 1);
+    let jp = comity_core::members::roster::node_id(member("JP"), 1);
     let near = |_| Some(0);
     let (four, without) = (four.roster().voters(), without.roster().voters());
     assert_eq!(next_step(four, &three, near), Some(Step::Learn(jp, BasicNode::new("JP"))));

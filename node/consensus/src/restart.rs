@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use comity_core::genesis::Genesis;
 use comity_core::list::{ListState, SEGMENT_COMMANDS};
+use comity_core::members::genesis::Genesis;
 use comity_core::merkle;
 
 use crate::log_store::LogStore;

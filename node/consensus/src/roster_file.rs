@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use comity_core::list::ListState;
-use comity_core::roster::{KeptRoster, Roster};
+use comity_core::members::roster::{KeptRoster, Roster};
 
 use crate::consensus::Consensus;
 

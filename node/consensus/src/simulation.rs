@@ -5,9 +5,9 @@
 use std::sync::Arc;
 
 use comity_core::MemberId;
-use comity_core::genesis::Genesis;
 use comity_core::list::ListState;
-use comity_core::roster::node_id;
+use comity_core::members::genesis::Genesis;
+use comity_core::members::roster::node_id;
 
 use crate::boxed::boxed;
 use crate::config::{Timing, Tuning};

@@ -2,7 +2,7 @@
 
 use comity_client::answer::{Ballot, BallotKind};
 use comity_core::list::{Ground, Motion};
-use comity_core::rule::Rule;
+use comity_core::members::rule::Rule;
 
 use crate::language::Language;
 use crate::texts::{fill, texts};

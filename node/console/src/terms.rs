@@ -57,8 +57,8 @@ impl Language {
 mod tests {
     use comity_core::list::{Ground, Measure};
     use comity_core::marking::Tier;
+    use comity_core::members::rule::BallotKind;
     use comity_core::proposal::Involvement;
-    use comity_core::rule::BallotKind;
 
     use super::*;
 

@@ -22,11 +22,11 @@ pub use self::segment::{ArchivedSegment, SEGMENT_ARCHIVED};
 
 pub use self::origin::{log_origin, parse_log_origin};
 use crate::canonical::{self, Hex32, InvalidJson};
-use crate::member::MemberId;
+use crate::members::member::MemberId;
+use crate::members::spiffe::SpiffeId;
 use crate::merkle;
 use crate::record::{RecordId, VersionId};
 use crate::release::HardRule;
-use crate::spiffe::SpiffeId;
 use crate::timestamp::Timestamp;
 
 /// The result of an access.

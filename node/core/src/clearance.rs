@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 
 pub use self::person::Person;
 use crate::marking::{Compartment, Marking, Tier};
-use crate::spiffe::SpiffeId;
+use crate::members::spiffe::SpiffeId;
 use crate::violation::{Cause, FieldProblem, Violations};
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -38,7 +38,7 @@ use crate::canonical::{self, InvalidJson};
 use crate::delisting::{DelistingRefusal, DelistingRequest};
 pub use crate::document_version::DocumentVersion;
 use crate::marking::Marking;
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 use crate::proposal::{Proposal, ProposalRead};
 use crate::record::{RecordId, RecordKind};
 use crate::record_kinds::record_kinds;

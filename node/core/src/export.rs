@@ -59,7 +59,7 @@ pub use self::unproven::{UnprovenExport, UnprovenState};
 pub use self::verified::{CosignedState, ReplayedList, StateUse, VerifiedList};
 use self::verifier::Verifier;
 use crate::canonical;
-use crate::genesis::Genesis;
+use crate::members::genesis::Genesis;
 
 impl ListExport {
     /// Reads a file without verifying it.

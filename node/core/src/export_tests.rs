@@ -7,7 +7,7 @@ use super::*;
 use crate::canonical::Hex32;
 use crate::checkpoint::{Checkpoint, InvalidCheckpoint, SignedCheckpoint};
 use crate::list::{Authority, Choice, Decided, Publication, PublishedEvent, Refusal, Submission};
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 use crate::merkle;
 use crate::testing::{Depth, Federation, History, MemberKeys, member, public_text, tries};
 

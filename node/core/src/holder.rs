@@ -1,6 +1,6 @@
 //! Who has a record of this member. That follows from what was sent and acknowledged, never from today's policy.
 
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 use crate::record::VersionId;
 use crate::release::ReleaseLevel;
 use crate::timestamp::Timestamp;

@@ -12,7 +12,7 @@ use std::str::FromStr;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 pub use self::tier::{InvalidTier, Tier};
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 use crate::violation::{FieldProblem, Violations};
 
 /// A restriction on what a receiver may do with a record.

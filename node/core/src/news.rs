@@ -6,7 +6,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use crate::list::{BallotId, BallotState, Delisting, EntryId, EntryStatus, ListState, Motion};
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 use crate::record::RecordId;
 use crate::timestamp::Timestamp;
 

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::document_version::DocumentVersion;
 use crate::marking::Tier;
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 use crate::no_access::{NoAccess, PAUSED};
 use crate::record::RecordId;
 use crate::release::ReleaseLevel;

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use crate::edtf::PartialDate;
 use crate::erasure::ErasureResidue;
 use crate::list::{BallotId, BallotOutcome, Choice, EntryId, MeasureId};
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 use crate::no_access::NoAccess;
 use crate::reason::Reason;
 use crate::record::{RecordId, VersionId};

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::canonical::Hex32;
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 use crate::record::RecordId;
 use crate::release::ReleaseLevel;
 

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::canonical::{self, Hex32};
 use crate::dsse::Envelope;
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 use crate::record::RecordId;
 use crate::timestamp::Timestamp;
 use crate::view::RefusedPage;

@@ -6,7 +6,7 @@ use std::str::FromStr;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::canonical::parse_str;
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 use crate::record_kinds::record_kinds;
 
 macro_rules! record_kind {

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::document_version::DocumentVersion;
 use crate::marking::{Marking, Tier};
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 use crate::record::{RecordId, RecordKind};
 use crate::timestamp::Timestamp;
 

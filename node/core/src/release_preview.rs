@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use crate::code::{Code as _, RawCode};
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 use crate::obstacle::Obstacle;
 use crate::record::RecordId;
 use crate::release::ReleaseLevel;

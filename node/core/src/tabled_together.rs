@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use crate::list::{Ground, Motion};
-use crate::member::MemberId;
-use crate::rule::BallotKind;
+use crate::members::member::MemberId;
+use crate::members::rule::BallotKind;
 use crate::timestamp::Timestamp;
 
 /// The longest time between two ballots of a group. List time advances in steps, and one can fall into a set.

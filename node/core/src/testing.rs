@@ -24,15 +24,15 @@ pub use self::tries::{is_thorough, tries};
 pub use self::warnings::warnings;
 use crate::canonical::{self, Hex32};
 use crate::dsse::PublicKey;
-use crate::genesis::{Genesis, GenesisDocument, RosterMember};
 use crate::list::{
     AttestTime, BallotId, Choice, Command, CommandId, ListState, Motion, PublicText, Submission, Table, Vote, Withdraw,
 };
 use crate::marking::Tier;
-use crate::member::MemberId;
+use crate::members::genesis::{Genesis, GenesisDocument, RosterMember};
+use crate::members::member::MemberId;
+use crate::members::rule::{Rule, Rules};
 use crate::proposal::PublicPart;
 use crate::record::{RecordId, RecordKind};
-use crate::rule::{Rule, Rules};
 use crate::timestamp::Timestamp;
 
 /// The private keys of one member.

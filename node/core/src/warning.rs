@@ -5,8 +5,8 @@ mod english;
 use serde::{Deserialize, Serialize};
 
 use crate::dsse::KeyId;
-use crate::member::MemberId;
-use crate::party_group::GroupName;
+use crate::members::member::MemberId;
+use crate::members::party_group::GroupName;
 use crate::subject::Slug;
 use crate::timestamp::Timestamp;
 

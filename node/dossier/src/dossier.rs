@@ -3,11 +3,11 @@
 use comity_core::MemberId;
 use comity_core::canonical::Hex32;
 use comity_core::consolidated_text::MergedDetail;
-use comity_core::contact::Contact;
 use comity_core::entry_graph::Tie;
 use comity_core::export::ListDigest;
-use comity_core::genesis::Genesis;
 use comity_core::list::{AttachedMeasure, Publication};
+use comity_core::members::contact::Contact;
+use comity_core::members::genesis::Genesis;
 
 use crate::contents::{Cover, EntryFacts};
 use crate::exhibit::Exhibit;

@@ -3,11 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::sync::Arc;
 
-use comity_core::contact::Contact;
 use comity_core::entry_graph::LinkedText;
 use comity_core::export::{ListExport, PublicList};
-use comity_core::genesis::Genesis;
 use comity_core::list::{Authority, EntryId, Mergers, Publication, PublishedEvent, Statement};
+use comity_core::members::contact::Contact;
+use comity_core::members::genesis::Genesis;
 use comity_core::proposal::PublicPart;
 use comity_core::subject::Link;
 use comity_core::{MemberId, Timestamp, canonical};

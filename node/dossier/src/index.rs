@@ -6,8 +6,8 @@ use comity_core::csv::{guarded, row};
 use comity_core::document::IntendedUse;
 use comity_core::entry_graph::Tie;
 use comity_core::export::ListDigest;
-use comity_core::genesis::Genesis;
 use comity_core::list::{AttachedMeasure, Publication};
+use comity_core::members::genesis::Genesis;
 
 use crate::contents::{Cover, EntryFacts};
 use crate::decisions;

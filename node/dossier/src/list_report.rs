@@ -3,7 +3,7 @@
 use askama::Template;
 use comity_core::Timestamp;
 use comity_core::export::{PublishedStatus, VerifiedList};
-use comity_core::genesis::Genesis;
+use comity_core::members::genesis::Genesis;
 
 use crate::facts::{Facts, words};
 use crate::report::Verdict;

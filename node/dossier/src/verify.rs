@@ -7,9 +7,9 @@ use comity_core::dsse::Envelope;
 use comity_core::export::{
     KeyStanding, ListDigest, ListExport, PublicEntry, PublicList, PublishedStatus, VerifiedList,
 };
-use comity_core::genesis::Genesis;
 use comity_core::list::EntryId;
-use comity_core::roster::MemberStatus;
+use comity_core::members::genesis::Genesis;
+use comity_core::members::roster::MemberStatus;
 use comity_core::same_subject::Profile;
 use comity_core::{MemberId, sha256};
 

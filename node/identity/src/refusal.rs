@@ -1,7 +1,7 @@
 //! Why a certificate was refused.
 
 use comity_core::access::certificate::LoggedCertificate;
-use comity_core::spiffe::InvalidSpiffeId;
+use comity_core::members::spiffe::InvalidSpiffeId;
 use comity_core::{MemberId, Role, SpiffeId, Timestamp, TrustDomain};
 
 /// Why the other side's certificate was refused. Each message says what to do next.

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use comity_core::MemberId;
 use comity_core::canonical::Hex32;
-use comity_core::party_group::GroupName;
+use comity_core::members::party_group::GroupName;
 
 use crate::boxed::boxed;
 use crate::columns::{self, sql_limit};

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use comity_core::Violations;
 use comity_core::canonical::InvalidJson;
-use comity_core::genesis::{Genesis, RosterMember};
+use comity_core::members::genesis::{Genesis, RosterMember};
 
 use crate::file::{Unreadable, read_bounded};
 

@@ -13,7 +13,7 @@ use comity_core::access::bundle::{self, Header, Shape};
 use comity_core::access::{AccessLeaf, AccessRecord, AccessedResource, log_origin};
 use comity_core::canonical::Hex32;
 use comity_core::checkpoint::{Checkpoint, SignedCheckpoint};
-use comity_core::genesis::Genesis;
+use comity_core::members::genesis::Genesis;
 use comity_core::merkle::MerkleLog;
 use comity_demo::federation::Federation;
 use comity_identity::SigningKeyFile;

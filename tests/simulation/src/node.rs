@@ -7,7 +7,7 @@ use std::time::Duration;
 use comity_consensus::simulation::SimulatedConfig;
 use comity_consensus::{Consensus, Timing, Tuning};
 use comity_core::list::ListState;
-use comity_core::roster::MemberState;
+use comity_core::members::roster::MemberState;
 use tonic::transport::Server;
 
 use crate::clients;

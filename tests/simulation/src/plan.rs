@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use comity_core::fault::Fault;
 use comity_core::list::ListState;
-use comity_core::rule::{BallotKind, Rule, Rules};
+use comity_core::members::rule::{BallotKind, Rule, Rules};
 
 use crate::random::SeededRandom;
 use crate::reach::MAJORITIES_MAX;

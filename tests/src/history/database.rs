@@ -1,6 +1,6 @@
 //! Writes a `consensus.db` of 0.2.0. A node upgrades it when it starts.
 
-use comity_core::roster::node_id;
+use comity_core::members::roster::node_id;
 use comity_demo::federation::Federation;
 use comity_proto::v1;
 use prost::Message as _;

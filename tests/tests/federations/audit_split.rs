@@ -8,7 +8,7 @@ use comity_core::Role;
 use comity_core::access::log_origin;
 use comity_core::canonical::Hex32;
 use comity_core::checkpoint::{Checkpoint, SignedCheckpoint};
-use comity_core::genesis::Genesis;
+use comity_core::members::genesis::Genesis;
 use comity_core::merkle::{MerkleLog, leaf_hash};
 use comity_identity::SigningKeyFile;
 use comity_proto::v1;

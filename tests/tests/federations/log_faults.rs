@@ -9,7 +9,7 @@ use crate::support::{PATIENCE, Setup, program};
 use comity_cli::{Exit, NODE_PROCESS};
 use comity_core::Role;
 use comity_core::access::LOG_WRITTEN_AGAIN;
-use comity_core::rule::BallotKind;
+use comity_core::members::rule::BallotKind;
 use comity_demo::federation::NodeProgram;
 use comity_proto::v1;
 use comity_proto::v1::audit_service_client::AuditServiceClient;

@@ -5,7 +5,7 @@ use crate::support::{Setup, flat};
 use comity_cli::Exit;
 use comity_core::Role::{Admin, Approver, Operator};
 use comity_core::list::Choice;
-use comity_core::rule::BallotKind;
+use comity_core::members::rule::BallotKind;
 use comity_tests::commands::{Authors, commit};
 use comity_tests::drafts::draft_many;
 use comity_tests::seed::SeededRandom;

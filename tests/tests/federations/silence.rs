@@ -5,7 +5,7 @@ use comity_cli::Exit;
 use comity_core::Role::Operator;
 use comity_core::Timestamp;
 use comity_core::list::ListState;
-use comity_core::rule::{BallotKind, Rules};
+use comity_core::members::rule::{BallotKind, Rules};
 use comity_demo::federation::Plan;
 use comity_tests::commands::live;
 use comity_tests::federation::plan_by;

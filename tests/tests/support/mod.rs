@@ -13,7 +13,7 @@ use std::process::{Child, Command, Stdio};
 
 use comity_cli::{Exit, NODE_PROCESS};
 use comity_core::Role;
-use comity_core::rule::{BallotKind, Rules};
+use comity_core::members::rule::{BallotKind, Rules};
 use comity_demo::federation::{Federation, NodeProgram, Plan};
 use comity_demo::net::Place;
 use comity_demo::runner::Answer;

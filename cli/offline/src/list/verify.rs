@@ -10,8 +10,8 @@ use comity_core::entry_graph::EntryGraph;
 use comity_core::export::{
     Known, KnownSigners, ListDigest, Older, PublicEntry, PublishedStatus, StateUse, VerifiedList,
 };
-use comity_core::genesis::Genesis;
 use comity_core::list::ShownMeasure;
+use comity_core::members::genesis::Genesis;
 use comity_core::{MemberId, Timestamp, canonical};
 use comity_publish::{Index, Proven, VerifiedFolder};
 use comity_system::roster_files::read_genesis;

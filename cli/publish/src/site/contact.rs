@@ -1,8 +1,8 @@
 //! The addresses for people who are listed, or are mistaken for somebody who is.
 
 use comity_core::MemberId;
-use comity_core::contact::Contact;
 use comity_core::export::PublicEntry;
+use comity_core::members::contact::Contact;
 
 use super::words::Language;
 use crate::proven::Proven;

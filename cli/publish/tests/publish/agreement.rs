@@ -2,7 +2,7 @@
 
 use calamine::{Reader as _, Xlsx, open_workbook};
 use comity_core::list::Choice;
-use comity_core::rule::Rules;
+use comity_core::members::rule::Rules;
 use comity_core::testing::{Federation, History, Say, member};
 
 use crate::support::{Coalition, contents, text};

@@ -14,9 +14,9 @@ use std::fs;
 use std::path::Path;
 
 use comity_core::Timestamp;
-use comity_core::contact::Contact;
 use comity_core::export::Known;
 use comity_core::list::{EntryId, Ground, Measure, Motion};
+use comity_core::members::contact::Contact;
 use comity_core::testing::{Depth, Federation, History, Say, measure, member};
 use comity_publish::{How, Index, Pages, Proven, PublishError, Published, publish, verify};
 use serde_json::{Value, json};

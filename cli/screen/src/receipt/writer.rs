@@ -5,8 +5,8 @@ use std::fs;
 use std::io::{self, BufWriter, Write as _};
 use std::path::{Path, PathBuf};
 
-use comity_core::calendar::days_after;
 use comity_core::canonical::Hex32;
+use comity_core::members::calendar::days_after;
 use comity_core::{Timestamp, canonical};
 use comity_names::{MATCHER_VERSION, Verdict};
 use comity_system::file::{NewFile, ORDINARY};

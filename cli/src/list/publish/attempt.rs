@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use comity_core::counted;
 use comity_core::export::ListExport;
-use comity_core::genesis::Genesis;
+use comity_core::members::genesis::Genesis;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use comity_offline::known_voters;

@@ -4,7 +4,7 @@
 use std::path::{Path, PathBuf};
 
 use comity_core::canonical::{self, Hex32};
-use comity_core::genesis::Genesis;
+use comity_core::members::genesis::Genesis;
 use comity_system::file::{read_bounded, write_whole};
 use serde::Serialize;
 use serde::de::DeserializeOwned;

@@ -5,8 +5,8 @@ use std::time::{Duration, Instant};
 
 use comity_client::Node;
 use comity_client::answer::{ListWatch, ListWatchEvent, PublicLeaf};
-use comity_core::genesis::Genesis;
 use comity_core::list::PublishedEvent;
+use comity_core::members::genesis::Genesis;
 use comity_offline::failure::Failure;
 use comity_offline::page::clean;
 use comity_publish::{FollowedFolder, FollowedList};

@@ -3,7 +3,7 @@
 
 use comity_client::invitation::Invitation;
 use comity_core::MemberId;
-use comity_core::roster::MemberStatus;
+use comity_core::members::roster::MemberStatus;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use comity_core::Role;
-use comity_core::genesis::RosterMember;
+use comity_core::members::genesis::RosterMember;
 use comity_identity::pki::{CertificateInfo, NODE_VALID_DAYS, OPERATOR_ENDPOINT_FILE, days, default_validity};
 use comity_identity::revocation::folder;
 use comity_identity::{Authority, DnsName, key_file};

@@ -5,8 +5,8 @@ use std::path::Path;
 
 use comity_client::invitation::Invitation;
 use comity_core::MemberId;
-use comity_core::genesis::RosterMember;
-use comity_core::roster::{MemberState, MemberStatus};
+use comity_core::members::genesis::RosterMember;
+use comity_core::members::roster::{MemberState, MemberStatus};
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 

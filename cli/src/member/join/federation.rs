@@ -4,7 +4,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use comity_client::invitation::Invitation;
-use comity_core::genesis::Genesis;
+use comity_core::members::genesis::Genesis;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use comity_offline::known_voters::ComparedOption;

@@ -4,7 +4,7 @@ use std::io;
 use std::path::Path;
 
 use comity_client::invitation::Invitation;
-use comity_core::roster::MemberState;
+use comity_core::members::roster::MemberState;
 use comity_offline::failure::Failure;
 use comity_system::known_lists::compared_file;
 use serde::Serialize;

@@ -1,6 +1,6 @@
 //! The node's folder: its configuration, the genesis, the list, and copies of the two signing keys that it uses.
 
-use comity_core::genesis::RosterMember;
+use comity_core::members::genesis::RosterMember;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 

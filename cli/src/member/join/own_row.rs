@@ -4,8 +4,8 @@ use std::path::Path;
 
 use comity_client::invitation::Invitation;
 use comity_core::Tier;
-use comity_core::genesis::{Genesis, RosterMember};
-use comity_core::roster::MemberStatus;
+use comity_core::members::genesis::{Genesis, RosterMember};
+use comity_core::members::roster::MemberStatus;
 use comity_identity::pki::AUTHORITY_KEY_FILE;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;

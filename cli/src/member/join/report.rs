@@ -1,7 +1,7 @@
 //! Shows what `comity member join` made, and what comes next.
 
 use comity_core::counted;
-use comity_core::genesis::RosterMember;
+use comity_core::members::genesis::RosterMember;
 use comity_identity::pki::CONSOLE_AUTHORITY_FILE;
 use comity_offline::failure::Failure;
 use comity_offline::page::Page;

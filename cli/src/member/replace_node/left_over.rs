@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use comity_core::roster::MemberState;
+use comity_core::members::roster::MemberState;
 use comity_identity::decision_key::DecisionKey;
 use comity_identity::{key_file, pki as authority};
 use comity_offline::failure::Failure;

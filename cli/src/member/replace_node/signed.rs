@@ -5,7 +5,7 @@ use std::path::Path;
 use comity_client::invitation::Invitation;
 use comity_client::signing;
 use comity_core::list::{Command, check_accepted};
-use comity_core::roster::MemberState;
+use comity_core::members::roster::MemberState;
 use comity_identity::decision_key::DecisionKey;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;

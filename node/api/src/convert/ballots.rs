@@ -2,7 +2,7 @@
 
 use comity_app::{BallotConsequences, BallotView};
 use comity_core::list::{BallotState, Choice, Clock, Consequence, Equivocation, PlacedHold, Procedure, SilenceState};
-use comity_core::rule::Rule;
+use comity_core::members::rule::Rule;
 use comity_core::{Cause, MemberId};
 use comity_proto::v1;
 use tonic::Status;

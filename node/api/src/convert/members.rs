@@ -1,9 +1,9 @@
 //! The roster.
 
 use comity_app::{MemberView, MembersView};
-use comity_core::contact::Contact;
-use comity_core::roster::Person;
-use comity_core::rule::BallotKind;
+use comity_core::members::contact::Contact;
+use comity_core::members::roster::Person;
+use comity_core::members::rule::BallotKind;
 use comity_identity::certificate::fingerprint;
 use comity_proto::v1;
 

@@ -1,7 +1,7 @@
 //! The results of testing, explaining and simulating policies.
 
 use comity_app::Simulation;
-use comity_core::party_group::PartyGroup;
+use comity_core::members::party_group::PartyGroup;
 use comity_core::policy_preview::PolicyPreview;
 use comity_policy::{CaseOutcome, Explanation, PolicyState};
 use comity_proto::v1;

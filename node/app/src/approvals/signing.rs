@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 
 use comity_core::action::Action;
 use comity_core::dsse::EnvelopeSignature;
+use comity_core::members::roster::MemberState;
 use comity_core::reason::Reason;
-use comity_core::roster::MemberState;
 use comity_core::{KeyId, SpiffeId};
 use comity_store::approvals::ApprovalSignature;
 

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_consensus::Consensus;
 use comity_core::canonical::Hex32;
-use comity_core::genesis::Genesis;
 use comity_core::list::{Authority, EntryId, ListState, Publication, PublishedEvent};
+use comity_core::members::genesis::Genesis;
 use comity_dossier::{Change, Given, ListHistory};
 
 use crate::error::InternalError;

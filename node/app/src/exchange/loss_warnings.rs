@@ -1,7 +1,7 @@
 //! Warnings for administrators about lost stores, and about partners that may hold what they should not.
 
-use comity_core::genesis::RosterMember;
-use comity_core::roster::MemberStatus;
+use comity_core::members::genesis::RosterMember;
+use comity_core::members::roster::MemberStatus;
 use comity_core::warning::{UnreportedCause, Warning};
 use comity_core::{MemberId, SpiffeId};
 use comity_store::markings::HiddenMarkings;

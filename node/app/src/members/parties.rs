@@ -2,10 +2,10 @@
 
 use comity_core::document::DocumentVersion;
 use comity_core::dsse::PublicKey;
-use comity_core::genesis::RosterMember;
+use comity_core::members::genesis::RosterMember;
+use comity_core::members::roster::{MemberStatus, Roster};
 use comity_core::reason::Reason;
 use comity_core::release::{Party, PartyStatus};
-use comity_core::roster::{MemberStatus, Roster};
 use comity_core::{FieldProblem, MemberId, Violations};
 
 use crate::error::AppError;

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use comity_core::genesis::Genesis;
+use comity_core::members::genesis::Genesis;
 use comity_core::warning::Warning;
 use comity_core::{MemberId, Timestamp};
 

@@ -226,7 +226,7 @@ async fn a_closed_list_keeps_no_measure_alive_and_a_review_keeps_an_entry_withou
     assert_eq!(remedies().await, [(GapKind::DelistedAtSource, Some(Remedy::EndMeasures))]);
     let status = retire(Some(false)).await;
     assert_eq!(remedies().await, []);
-    let after = |days| comity_core::calendar::days_after(status.imported, days);
+    let after = |days| comity_core::members::calendar::days_after(status.imported, days);
     assert_eq!([status.stale_since(after(13)), status.stale_since(after(15))], [None, Some(after(14))]);
     assert_eq!(retire(Some(true)).await.stale_since(after(15)), None);
 

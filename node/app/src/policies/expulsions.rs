@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use comity_core::dsse::PublicKey;
-use comity_core::roster::{MemberState, MemberStatus};
+use comity_core::members::roster::{MemberState, MemberStatus};
 use comity_core::{MemberId, Timestamp, canonical};
 use comity_store::expulsions::MEMBERSHIPS;
 use serde::{Deserialize, Serialize};

@@ -1,7 +1,7 @@
 use std::collections::BTreeSet;
 
 use comity_core::action::Action;
-use comity_core::party_group::{GroupName, PartyOrGroup};
+use comity_core::members::party_group::{GroupName, PartyOrGroup};
 use comity_core::reason::Reason;
 use comity_core::testing::member;
 use comity_core::warning::Warning;

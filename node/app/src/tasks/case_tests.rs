@@ -34,7 +34,7 @@ async fn receive(node: &TestNode, kind: RecordKind, number: u8, mut document: se
 }
 
 fn in_days(days: u32) -> Date {
-    let then = comity_core::calendar::days_after(comity_system::now(), days);
+    let then = comity_core::members::calendar::days_after(comity_system::now(), days);
     then.to_jiff().to_zoned_datetime(jiff::tz::TimeZone::UTC).date()
 }
 

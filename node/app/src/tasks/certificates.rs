@@ -3,8 +3,8 @@
 
 use comity_core::Role;
 use comity_core::access::certificate::KEY_PREFIX;
-use comity_core::calendar::days_after;
-use comity_core::pins::PINS;
+use comity_core::members::calendar::days_after;
+use comity_core::members::pins::PINS;
 use comity_core::task::{Deadline, TaskKind};
 use comity_store::used_keys::OlderKey;
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use comity_core::MemberId;
-use comity_core::calendar::days_after;
+use comity_core::members::calendar::days_after;
 use comity_core::task::{Deadline, TaskKind};
 
 use crate::error::AppError;

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use comity_core::RecordKind;
-use comity_core::calendar::days_after;
 use comity_core::document::LinkTarget;
 use comity_core::list::Delisting;
+use comity_core::members::calendar::days_after;
 use comity_core::no_access::NoAccess;
 use comity_core::recall::Answer;
 use comity_core::task::{Deadline, TaskKind, Tick};

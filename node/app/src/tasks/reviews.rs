@@ -1,6 +1,6 @@
 //! The task of auditors: review each quarter of the access log.
 
-use comity_core::calendar::days_after;
+use comity_core::members::calendar::days_after;
 use comity_core::task::{Deadline, TaskKind};
 
 use crate::error::AppError;

@@ -2,7 +2,7 @@
 
 use comity_core::access::witness::{Opening, OtherWitnesses, incarnation_of};
 use comity_core::checkpoint::{Checkpoint, InvalidCheckpoint, SignedCheckpoint};
-use comity_core::roster::Voters;
+use comity_core::members::roster::Voters;
 use comity_core::{FieldProblem, MemberId, TrustDomain, Violations};
 use comity_store::witness::WitnessedLog;
 use ed25519_dalek::VerifyingKey;
@@ -85,7 +85,7 @@ pub(super) fn last_and_not_lost(heads: &[WitnessedLog]) -> [Vec<SignedCheckpoint
 mod tests {
     use comity_core::access::{AccessLeaf, AccessRecord, DeclaredLoss, log_origin};
     use comity_core::canonical::Hex32;
-    use comity_core::genesis::Genesis;
+    use comity_core::members::genesis::Genesis;
     use comity_core::testing::{Federation, History, MemberKeys, Say, instant, member, roster_member};
     use ed25519_dalek::SigningKey;
 

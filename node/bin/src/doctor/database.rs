@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use comity_core::genesis::Genesis;
+use comity_core::members::genesis::Genesis;
 use comity_identity::with_causes;
 use comity_store::{
     Contents, KeyFile, KeyFileError, OpenError, RESTORED_FILE, StoreLocation, contents, first_damage, inspect,

@@ -1,7 +1,7 @@
 //! What the partners' answers show together: whether this machine's clock is right, and whether enough nodes work.
 
 use comity_core::counted;
-use comity_core::genesis::Genesis;
+use comity_core::members::genesis::Genesis;
 
 use super::finding::Finding;
 use super::installation::SET_CLOCK;

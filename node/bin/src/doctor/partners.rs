@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use comity_api::{Probe, ProbeFailure, probe};
 use comity_core::MemberId;
-use comity_core::roster::MemberStatus;
+use comity_core::members::roster::MemberStatus;
 use comity_identity::{ConnectorLimits, Expectation, MemberConnector};
 use tokio::task::JoinSet;
 

@@ -5,7 +5,7 @@ use std::io::{ErrorKind, Read as _};
 use std::path::{Path, PathBuf};
 
 use comity_app::PinsFile;
-use comity_core::pins::in_force::PinsVersion;
+use comity_core::members::pins::in_force::PinsVersion;
 
 use super::args::Args;
 use super::error::{RestoreError, at};

@@ -4,7 +4,7 @@ use std::fs;
 use std::net::SocketAddr;
 use std::path::Path;
 
-use comity_core::genesis::RosterMember;
+use comity_core::members::genesis::RosterMember;
 use comity_identity::key_file;
 use comity_identity::pki::OPERATOR_ENDPOINT_FILE;
 

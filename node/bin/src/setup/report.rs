@@ -4,7 +4,7 @@ use std::io::Write as _;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 
-use comity_core::genesis::RosterMember;
+use comity_core::members::genesis::RosterMember;
 use comity_core::{MemberId, Role, SpiffeId};
 use comity_identity::pki::CONSOLE_AUTHORITY_FILE;
 

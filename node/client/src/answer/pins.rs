@@ -1,6 +1,6 @@
 //! The pinned keys of the member's people.
 
-use comity_core::pins::Pins;
+use comity_core::members::pins::Pins;
 use comity_core::{SpiffeId, canonical};
 use comity_proto::v1;
 use jiff::Timestamp;

@@ -7,7 +7,7 @@ use comity_core::access::{
 use comity_core::clearance::changes::ClearanceEvent;
 use comity_core::dossier::AUTHORITY_PREFIX;
 use comity_core::list::EntryId;
-use comity_core::pins::{PINS_APPLIED, PINS_FROM_FILE};
+use comity_core::members::pins::{PINS_APPLIED, PINS_FROM_FILE};
 use comity_core::rpc::{Recording, Rpc};
 use comity_core::{RecordId, Role};
 use jiff::ToSpan as _;

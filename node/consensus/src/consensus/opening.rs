@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use comity_core::genesis::Genesis;
 use comity_core::list::ListState;
-use comity_core::roster::node_id;
+use comity_core::members::genesis::Genesis;
+use comity_core::members::roster::node_id;
 use comity_core::{KnownSync, MemberId};
 use openraft::SnapshotPolicy;
 use openraft::errors::{InitializeError, RaftError};

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::MemberId;
-use comity_core::roster::member_of_node;
+use comity_core::members::roster::member_of_node;
 use openraft::Instant as _;
 use openraft::async_runtime::WatchReceiver as _;
 

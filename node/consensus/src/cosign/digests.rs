@@ -5,7 +5,7 @@ use std::sync::{Arc, MutexGuard, PoisonError};
 
 use comity_core::Timestamp;
 use comity_core::checkpoint::SignedCheckpoint;
-use comity_core::roster::Voters;
+use comity_core::members::roster::Voters;
 use sqlx::Row as _;
 
 use super::{CosignError, Cosigner};

@@ -8,7 +8,7 @@ use comity_consensus::Tuning;
 use comity_core::MemberId;
 use comity_core::canonical::Hex32;
 use comity_core::list::{Choice, ListState, PublicText, Submission};
-use comity_core::roster::node_id;
+use comity_core::members::roster::node_id;
 use comity_core::testing::{History, member};
 use comity_proto::v1;
 use comity_testkit::wait_until;

@@ -10,8 +10,8 @@ use comity_core::Role;
 use comity_core::canonical::Hex32;
 use comity_core::dsse::Envelope;
 use comity_core::list::{Choice, ListState, PublicText, Refusal, Submission};
+use comity_core::members::roster::node_id;
 use comity_core::proposal::PublicPart;
-use comity_core::roster::node_id;
 use comity_core::testing::{Federation, member, members, proposal_id, public_text};
 use comity_proto::v1;
 use comity_proto::v1::consensus_service_client::ConsensusServiceClient;
@@ -214,7 +214,7 @@ async fn a_node_with_another_genesis_is_refused_with_the_reason() {
         let mut document = world.federation.genesis.document().clone();
         document.name = "Another coalition".into();
         let bytes = comity_core::canonical::to_vec(&document);
-        Arc::new(comity_core::genesis::Genesis::from_bytes(&bytes).unwrap())
+        Arc::new(comity_core::members::genesis::Genesis::from_bytes(&bytes).unwrap())
     };
     let stranger = world.start_with(member("CA"), other).await.unwrap();
     wait_until("both sides say so", async || {

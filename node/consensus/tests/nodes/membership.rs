@@ -8,7 +8,7 @@ use comity_consensus::{OpenError, SubmitError, Tuning};
 use comity_core::MemberId;
 use comity_core::dsse::PublicKey;
 use comity_core::list::{Choice, Command, ListState, Motion, Refusal, ReplaceNode, Submission};
-use comity_core::roster::node_id;
+use comity_core::members::roster::node_id;
 use comity_core::testing::{MemberKeys, command_id, member};
 use comity_proto::v1;
 use comity_testkit::wait_until;

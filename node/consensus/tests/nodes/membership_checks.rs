@@ -7,7 +7,7 @@ use crate::support::{World, decided_by, leader, same_everywhere, start_all};
 use comity_consensus::SubmitError;
 use comity_core::MemberId;
 use comity_core::list::{Choice, Motion, Submission};
-use comity_core::roster::node_id;
+use comity_core::members::roster::node_id;
 use comity_core::testing::{History, member};
 use comity_proto::v1;
 use comity_testkit::wait_until;
@@ -86,7 +86,7 @@ fn uncommitted(
     v1::AppendEntriesRequest {
         sender: speaker.sender(),
         vote: Some(v1::RaftVote { term, node_id, committed: true }),
-        prev_log_id: Some(v1::RaftLogId { term: 0, node_id: comity_core::roster::node_id(to, 1), index: 0 }),
+        prev_log_id: Some(v1::RaftLogId { term: 0, node_id: comity_core::members::roster::node_id(to, 1), index: 0 }),
         entries: (1..).zip(payloads).map(entry).collect(),
         leader_commit: None,
         quorum_age_ms: None,

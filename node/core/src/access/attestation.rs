@@ -6,9 +6,9 @@ use crate::access::origin::parse_log_origin;
 use crate::access::quorum::witnesses_needed;
 use crate::checkpoint::{InvalidCheckpoint, SignedCheckpoint};
 use crate::dsse::PublicKey;
-use crate::genesis::{Genesis, RosterMember};
-use crate::member::MemberId;
-use crate::spiffe::TrustDomain;
+use crate::members::genesis::{Genesis, RosterMember};
+use crate::members::member::MemberId;
+use crate::members::spiffe::TrustDomain;
 
 /// The parts of a party's roster row that are needed to check its log and its cosignatures.
 #[derive(Debug, Clone, PartialEq, Eq)]

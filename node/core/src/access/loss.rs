@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use crate::canonical::{self, Hex32};
 use crate::checkpoint::Checkpoint;
 use crate::dsse::pre_authentication_encoding;
-use crate::spiffe::SpiffeId;
+use crate::members::spiffe::SpiffeId;
 
 /// The most ranges in one declaration. There are several because each witness may have cosigned another checkpoint.
 pub const LOST_RANGES_MAX: usize = 256;

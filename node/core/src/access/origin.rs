@@ -1,6 +1,6 @@
 //! The origin that names an access log in its checkpoints.
 
-use crate::spiffe::TrustDomain;
+use crate::members::spiffe::TrustDomain;
 
 /// The origin in the checkpoints of a member's access log. A restored log has a new incarnation, and so a new origin.
 pub fn log_origin(trust_domain: &TrustDomain, incarnation: u64) -> String {

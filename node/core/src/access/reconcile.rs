@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use crate::access::bundle::{InvalidBundle, LeafBytes, Proven};
 use crate::access::{AccessRecord, PAGE_RECEIVED, PAGE_SENT};
 use crate::canonical::Hex32;
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 use crate::record::VersionId;
 use crate::timestamp::Timestamp;
 

@@ -4,8 +4,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::access::{AccessRecord, AccessedResource};
 use crate::canonical::Hex32;
+use crate::members::spiffe::SpiffeId;
 use crate::quarter::Quarter;
-use crate::spiffe::SpiffeId;
 use crate::timestamp::Timestamp;
 
 /// The action of the leaf of a sign-off.

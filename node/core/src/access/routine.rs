@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::{AccessRecord, AccessedResource, Outcome};
 use crate::Role;
-use crate::member::MemberId;
-use crate::spiffe::SpiffeId;
+use crate::members::member::MemberId;
+use crate::members::spiffe::SpiffeId;
 
 /// The resource of a shared leaf. Its view has the count of each member: `AU 90, CA 88`.
 pub const CALLERS: &str = "callers";

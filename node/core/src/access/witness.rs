@@ -3,8 +3,8 @@
 
 use crate::canonical::Hex32;
 use crate::checkpoint::Checkpoint;
+use crate::members::spiffe::TrustDomain;
 use crate::merkle;
-use crate::spiffe::TrustDomain;
 
 use super::origin::parse_log_origin;
 pub use super::quorum::{answers_needed, witnesses_needed};

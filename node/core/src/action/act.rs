@@ -4,7 +4,7 @@ use crate::action::batch_kind::BatchKind;
 use crate::action_name::ActionName;
 use crate::document::{GrantDecision, IntendedUse, Title};
 use crate::list::{Choice, EntryId, MeasureId, Motion};
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 
 /// An action described in separate fields, for display.
 #[derive(Debug, Clone, PartialEq, Eq)]

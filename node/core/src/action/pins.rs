@@ -6,7 +6,7 @@ use crate::Role;
 use crate::action::about::About;
 use crate::action::act::{Act, ActKind};
 use crate::approval_kind::ApprovalKind;
-use crate::pins::{PINS, Pins};
+use crate::members::pins::{PINS, Pins};
 
 /// A change of the keys that this member's node admits.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::action::about::About;
 use crate::action::act::{Act, ActKind};
 use crate::approval_kind::ApprovalKind;
-use crate::party_group::GroupName;
+use crate::members::party_group::GroupName;
 use crate::{MemberId, Role};
 
 /// A change of who may see what.

@@ -6,9 +6,9 @@ use crate::access::{AccessRecord, AccessedResource, NOT_RELEASED, NOTHING_SHOWN,
 use crate::anomaly::finding::Identity;
 use crate::anomaly::track::{Shown, Weight};
 use crate::list::BallotId;
-use crate::member::MemberId;
+use crate::members::member::MemberId;
+use crate::members::spiffe::Role;
 use crate::record::RecordId;
-use crate::spiffe::Role;
 
 const OPEN: &str = "RecordService/GetRecord";
 /// With these views, any call has shown something of a record.

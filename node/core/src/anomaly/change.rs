@@ -6,7 +6,7 @@ use crate::access::Outcome;
 use crate::anomaly::access::Access;
 use crate::anomaly::finding::{Finding, IDENTITIES_MAX, Identity, LEAVES_MAX, span};
 use crate::anomaly::rules::{PolicyChangeThenReads, Rule};
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 use crate::record::RecordId;
 use crate::timestamp::Timestamp;
 

@@ -6,8 +6,8 @@ use serde::{Serialize, Serializer};
 
 use crate::anomaly::rules::Rule;
 use crate::count::counted;
-use crate::member::MemberId;
-use crate::spiffe::SpiffeId;
+use crate::members::member::MemberId;
+use crate::members::spiffe::SpiffeId;
 use crate::timestamp::Timestamp;
 
 /// The most identities that a rule remembers.

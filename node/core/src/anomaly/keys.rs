@@ -10,7 +10,7 @@ use crate::access::key_history::{KeyHistory, KeyUse};
 use crate::anomaly::finding::{Finding, IDENTITIES_MAX, Identity};
 use crate::anomaly::rules::Rule;
 use crate::canonical::Hex32;
-use crate::spiffe::SpiffeId;
+use crate::members::spiffe::SpiffeId;
 use crate::timestamp::Timestamp;
 
 /// The first use of a person's key in a role and on a port.

@@ -7,9 +7,9 @@ use proptest::prelude::*;
 use super::*;
 use crate::access::{AccessedResource, Outcome, PAGE_SENT};
 use crate::anomaly::access::READS;
-use crate::member::MemberId;
+use crate::members::member::MemberId;
+use crate::members::spiffe::SpiffeId;
 use crate::record::RecordId;
-use crate::spiffe::SpiffeId;
 use crate::testing::tries;
 use crate::timestamp::Timestamp;
 

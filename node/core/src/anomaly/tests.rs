@@ -1,7 +1,7 @@
 use super::*;
 use crate::access::{AccessedResource, NOT_RELEASED, Outcome, TAKEN_BACK};
 use crate::anomaly::access::READS;
-use crate::spiffe::SpiffeId;
+use crate::members::spiffe::SpiffeId;
 use crate::timestamp::Timestamp;
 
 const MINUTE: i64 = 60 * 1_000_000;

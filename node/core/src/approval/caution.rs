@@ -4,7 +4,7 @@ use crate::document::IntendedUse;
 use crate::edtf::PartialDate;
 use crate::gaps::GapKind;
 use crate::list::{BallotId, BallotOutcome, Choice, EntryId, Ground, Motion};
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 use crate::proposal::IncidentMention;
 use crate::reason::Reason;
 use crate::record::RecordId;

@@ -11,7 +11,7 @@ use crate::document::{Document, Stance};
 use crate::dossier::Addressee;
 use crate::erasure::{ErasureResidue, PlannedErasure};
 use crate::list::{Choice, Measure, Motion};
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 use crate::policy_preview::{GainedRecords, PolicyPreview};
 use crate::proposal::PublicPart;
 use crate::record::{RecordId, RecordKind};

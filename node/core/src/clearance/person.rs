@@ -46,7 +46,7 @@ fn display_name_problem(name: &str) -> Option<Explained> {
     if name.chars().count() > Person::DISPLAY_NAME_MAX_CHARS {
         return Some(FieldProblem::TooLong { max: Person::DISPLAY_NAME_MAX_CHARS }.into());
     }
-    if name.chars().any(|c| c.is_control() || c == '\u{061C}' || crate::contact::is_invisible(c)) {
+    if name.chars().any(|c| c.is_control() || c == '\u{061C}' || crate::members::contact::is_invisible(c)) {
         return Some(FieldProblem::InvisibleCharacter.into());
     }
     // Pages show the role in brackets after the name, which a name must not imitate.

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::document::content::{Content, Named};
 use crate::document::title::Title;
 use crate::marking::Marking;
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 use crate::proposal::Proposal;
 use crate::record::{RecordId, RecordKind};
 use crate::subject::check_prose;

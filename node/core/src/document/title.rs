@@ -2,7 +2,7 @@
 
 use crate::document::stance::Stance;
 use crate::list::EntryId;
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 use crate::record::RecordId;
 
 crate::code::codes! {

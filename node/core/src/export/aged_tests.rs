@@ -8,7 +8,7 @@ use crate::checkpoint::Checkpoint;
 use crate::export::repeated_ids::in_memory;
 use crate::export::{ExportedState, Known, ListExport, ReplayedList, StateUse, UnprovenExport, UnprovenState};
 use crate::list::{ListState, Motion, Refusal, SEGMENT_COMMANDS};
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 use crate::merkle::{leaf_hash, root_of};
 use crate::testing::{Depth, Federation, History, member};
 use crate::timestamp::Timestamp;

@@ -13,8 +13,8 @@ use crate::export::entries::PublicList;
 use crate::export::format::ExportedAnnulments;
 use crate::export::public_roster::PublicRoster;
 use crate::export::unproven::UnprovenExport;
-use crate::genesis::Genesis;
 use crate::list::{Authority, Decided, EntryId, ListState, Publication, PublishedEvent, PublishedProcedure};
+use crate::members::genesis::Genesis;
 
 /// The leaves of the public log after the first `agreed` ones that annul entries among those, and the leaves that are needed to check them:
 /// the merges and delistings that lead to them, and changes of members, keys and rules. In order.

@@ -11,9 +11,9 @@ use crate::list::{
     Authority, Checked, Choice, Command, Consent, Decided, Motion, Publication, PublishedEvent, PublishedMember,
     PublishedProcedure, Statement, check_accepted, public_part_digest,
 };
-use crate::member::MemberId;
+use crate::members::member::MemberId;
+use crate::members::rule::Rule;
 use crate::proposal::PublicPart;
-use crate::rule::Rule;
 
 /// What the earlier publications say. A publication is checked against it.
 pub(super) struct Proof<'a> {

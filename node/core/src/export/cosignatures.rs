@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use crate::canonical::Hex32;
 use crate::checkpoint::{InvalidCheckpoint, SignedCheckpoint};
 use crate::export::unproven::UnprovenExport;
-use crate::genesis::Genesis;
-use crate::member::MemberId;
-use crate::roster::Voters;
+use crate::members::genesis::Genesis;
+use crate::members::member::MemberId;
+use crate::members::roster::Voters;
 
 pub(super) fn read_note(text: &str, origin: &str) -> Result<SignedCheckpoint, UnprovenExport> {
     let note = SignedCheckpoint::from_bytes(text.as_bytes())?;

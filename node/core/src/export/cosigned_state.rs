@@ -11,9 +11,9 @@ use crate::export::cosignatures::cosigners_of;
 use crate::export::publications::Publications;
 use crate::export::unproven::{UnprovenExport, UnprovenState};
 use crate::export::verified::CosignedState;
-use crate::genesis::Genesis;
 use crate::list::ListState;
-use crate::roster::Voters;
+use crate::members::genesis::Genesis;
+use crate::members::roster::Voters;
 
 /// The state from which the commands of an invitation continue.
 pub(super) fn restore(

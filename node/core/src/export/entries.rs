@@ -6,12 +6,12 @@ use crate::consolidated_text::{ConsolidatedText, FollowedText};
 use crate::edtf::PartialDate;
 use crate::export::format::ExportedText;
 use crate::export::unproven::UnprovenExport;
-use crate::genesis::Genesis;
 use crate::list::{
     Authority, BallotId, EntryId, EntryTexts, Ground, ListState, Measure, Mergers, Publication, PublishedEvent,
     Refusal, Statement,
 };
-use crate::member::MemberId;
+use crate::members::genesis::Genesis;
+use crate::members::member::MemberId;
 use crate::proposal::PublicPart;
 use crate::timestamp::Timestamp;
 

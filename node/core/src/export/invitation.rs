@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::canonical;
 use crate::export::json_reader::{JsonReader, ReadError, required, unknown_field};
 use crate::export::json_string::escape_into;
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 
 /// The fields of an invitation except its export. Nothing in them is verified.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]

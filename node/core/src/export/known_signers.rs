@@ -5,7 +5,7 @@ use std::fmt;
 use serde::Serialize;
 
 use crate::counted;
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 
 /// How many of the known voters have signed a part of a proof.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]

@@ -16,7 +16,7 @@ use crate::export::list_digest::ListDigest;
 use crate::export::public_roster::PublicRoster;
 use crate::export::unproven::UnprovenExport;
 use crate::list::{Authority, EntryId, ListState, Publication, PublishedEvent};
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 use crate::merkle::Frontier;
 
 /// Follows the publications of a file.

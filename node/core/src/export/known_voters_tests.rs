@@ -15,13 +15,13 @@ use crate::export::{
     VerifiedList,
 };
 use crate::list::{Choice, Motion, ReplacedKeys, Submission};
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 use crate::testing::{Depth, Federation, History, MemberKeys, Say, command_id, member, members, roster_member, tries};
 
 fn founded(count: usize, rules_version: u32) -> History {
     History::new(Federation::with(count, |document| {
         document.rules_version = rules_version;
-        document.rules = crate::rule::Rules::uniform("quorum(2/3)".parse().unwrap());
+        document.rules = crate::members::rule::Rules::uniform("quorum(2/3)".parse().unwrap());
     }))
 }
 
@@ -68,7 +68,7 @@ fn admit(history: &mut History, n: usize) -> MemberId {
 
 fn replace_keys(history: &History, target: MemberId, n: usize) -> Motion {
     let (row, incarnation) = (roster_member(n, target), history.state.roster().get(target).unwrap().incarnation + 1);
-    let crate::genesis::RosterMember { decision_key, node_key, recovery_key, roots_pem, endpoint, .. } = row;
+    let crate::members::genesis::RosterMember { decision_key, node_key, recovery_key, roots_pem, endpoint, .. } = row;
     let keys = ReplacedKeys { decision_key, node_key, recovery_key, roots_pem, endpoint, incarnation };
     Motion::ReplaceKeys { target, keys: Box::new(keys) }
 }

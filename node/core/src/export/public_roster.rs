@@ -3,13 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::access::{LogParty, LogRoster};
-use crate::contact::Contact;
 use crate::dsse::PublicKey;
-use crate::genesis::Genesis;
 use crate::list::{PublishedEvent, PublishedMember};
-use crate::member::MemberId;
-use crate::roster::{MemberStatus, Voter, Voters};
-use crate::rule::{BallotKind, Rule};
+use crate::members::contact::Contact;
+use crate::members::genesis::Genesis;
+use crate::members::member::MemberId;
+use crate::members::roster::{MemberStatus, Voter, Voters};
+use crate::members::rule::{BallotKind, Rule};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct PublicRoster {

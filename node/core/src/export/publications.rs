@@ -15,12 +15,12 @@ use crate::export::list_digest::ListDigest;
 use crate::export::public_roster::PublicRoster;
 use crate::export::unproven::UnprovenExport;
 use crate::export::verified::VerifiedList;
-use crate::genesis::Genesis;
 use crate::list::{Authority, Publication, PublishedEvent, PublishedProcedure};
-use crate::member::MemberId;
+use crate::members::genesis::Genesis;
+use crate::members::member::MemberId;
+use crate::members::roster::Voters;
+use crate::members::rule::Rule;
 use crate::merkle::Frontier;
-use crate::roster::Voters;
-use crate::rule::Rule;
 
 /// The publications so far.
 pub(super) struct Publications {

@@ -11,11 +11,11 @@ use crate::export::publications::Publications;
 use crate::export::repeated_ids::{NewTemporaryFile, RepeatedIds};
 use crate::export::unproven::{UnprovenExport, UnprovenState};
 use crate::export::verified::{CosignedState, StateUse, VerifiedList};
-use crate::genesis::Genesis;
 use crate::list::{CommandLog, ListState, Refusal, SEGMENT_COMMANDS, check_accepted};
-use crate::member::MemberId;
+use crate::members::genesis::Genesis;
+use crate::members::member::MemberId;
+use crate::members::roster::Voters;
 use crate::merkle;
-use crate::roster::Voters;
 
 /// The commands so far.
 pub(super) struct Replay<'a> {

@@ -15,12 +15,12 @@ use crate::export::cosignatures::cosigners_of;
 use crate::export::entries::PublicList;
 use crate::export::format::ExportedPublication;
 use crate::export::public_roster::PublicRoster;
-use crate::genesis::Genesis;
 use crate::list::{Authority, Decided, Publication, PublishedEvent};
-use crate::member::MemberId;
+use crate::members::genesis::Genesis;
+use crate::members::member::MemberId;
+use crate::members::roster::kept::RosterPublications;
+use crate::members::roster::{InvalidKeptRoster, KeptRoster, Voters};
 use crate::merkle::Frontier;
-use crate::roster::kept::RosterPublications;
-use crate::roster::{InvalidKeptRoster, KeptRoster, Voters};
 
 /// Verifies a roster, one publication at a time.
 #[derive(Debug)]

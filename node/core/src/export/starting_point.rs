@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::canonical::{self, Hex32};
 use crate::export::list_digest::ListDigest;
-use crate::genesis::Genesis;
+use crate::members::genesis::Genesis;
 
 /// The contents of its file.
 #[derive(Debug, Serialize, Deserialize)]

@@ -6,7 +6,6 @@ use crate::Timestamp;
 use crate::access::LogRoster;
 use crate::canonical::Hex32;
 use crate::checkpoint::SignedCheckpoint;
-use crate::contact::Contact;
 use crate::dsse::PublicKey;
 use crate::export::entries::PublicList;
 use crate::export::known::Older;
@@ -16,9 +15,10 @@ use crate::export::list_digest::ListDigest;
 use crate::export::memory::Memory;
 use crate::export::public_roster::{KeyStanding, PublicRoster};
 use crate::list::ListState;
-use crate::member::MemberId;
+use crate::members::contact::Contact;
+use crate::members::member::MemberId;
+use crate::members::roster::MemberStatus;
 use crate::merkle::{Frontier, MerkleLog};
-use crate::roster::MemberStatus;
 
 /// A cosignature that is further ahead of the reader's clock says nothing of the list's age.
 const CLOCK_AHEAD_MAX_S: i64 = 3_600;

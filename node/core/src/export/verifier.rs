@@ -14,9 +14,9 @@ use crate::export::repeated_ids::NewTemporaryFile;
 use crate::export::replay::Replay;
 use crate::export::unproven::UnprovenExport;
 use crate::export::verified::{CosignedState, ReplayedList, VerifiedList};
-use crate::genesis::Genesis;
 use crate::list::ListState;
-use crate::member::MemberId;
+use crate::members::genesis::Genesis;
+use crate::members::member::MemberId;
 use crate::merkle::Frontier;
 
 pub(super) struct Verifier<'a> {

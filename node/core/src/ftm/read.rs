@@ -4,7 +4,7 @@ use crate::edtf::{DateRange, PartialDate};
 use crate::entry_graph::Relation;
 use crate::ftm::entity::{Entity, kind_of};
 use crate::ftm::{edge, identifier, link};
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 use crate::proposal::IncidentMention;
 use crate::subject::{
     Address, Contact, CountryCode, Craft, Identifier, Link, Name, NameKind, NameQuality, Programme, Slug, SourceRecord,

@@ -5,7 +5,7 @@ use crate::entry_graph::Period;
 use crate::ftm::entity::{Entity, schema_of};
 use crate::ftm::{identifier, link};
 use crate::list::Measure;
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 use crate::proposal::{IncidentMention, PublicPart};
 use crate::subject::{
     Address, Contact, Identifier, Link, Name, NameKind, NameQuality, SourceRecord, Subject, SubjectKind,

@@ -11,7 +11,7 @@ use crate::gaps::removed::Removed;
 use crate::gaps::revision::{Edit, Revision};
 use crate::gaps::union::{Found, unite};
 use crate::list::EntryId;
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 use crate::proposal::PublicPart;
 use crate::subject::{Slug, SourceRecord};
 use crate::timestamp::Timestamp;

@@ -10,7 +10,7 @@ use crate::gaps::history::{History, RecordText};
 use crate::gaps::pairing::Pairing;
 use crate::gaps::removed::Removed;
 use crate::list::{Entry, Measure};
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 use crate::proposal::PublicPart;
 use crate::subject::{Slug, SourceRecord, Subject};
 use crate::timestamp::Timestamp;

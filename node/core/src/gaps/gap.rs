@@ -8,7 +8,7 @@ use crate::edtf::PartialDate;
 use crate::gaps::missing_detail::MissingDetail;
 use crate::gaps::revision::Revision;
 use crate::list::{EntryId, MeasureId};
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 use crate::record::CROCKFORD;
 use crate::subject::SourceRecord;
 use crate::timestamp::Timestamp;

@@ -8,7 +8,7 @@ use crate::gaps::listings::Listings;
 use crate::gaps::revision::Revision;
 use crate::gaps::wrong_matches;
 use crate::list::{AttachedMeasure, Entry, EntryId, MeasureStanding};
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 use crate::proposal::PublicPart;
 use crate::same_subject::{Group, Groups, Profile};
 use crate::scope::Scope;

@@ -8,7 +8,7 @@ use crate::canonical::{self, Hex32};
 use crate::designation::Designation;
 use crate::list::{AttachedMeasure, Entry, EntryId, EntryStatus, Measure};
 use crate::marking::{Marking, Tier};
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 use crate::proposal::{Involvement, Proposal, PublicPart};
 use crate::same_subject::{Groups, Profile};
 use crate::scope::{Concern, Include, Scope};

@@ -27,7 +27,7 @@ use crate::list::publication::{Authority, Consent, Publication, PublishedEvent};
 use crate::list::refusal::Refusal;
 use crate::list::state::{Accepted, Event, ListState, StatePosition};
 use crate::list::used_ids::UsedId;
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 
 /// The shortest list time between two states: an hour. Writing one takes longer the larger the list is, so many commands at once cause one.
 const STATE_PAUSE_MICROS: i64 = 3_600 * 1_000_000;

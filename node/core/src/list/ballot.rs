@@ -10,7 +10,6 @@ use std::sync::Arc;
 use litemap::LiteMap;
 use serde::{Deserialize, Serialize};
 
-use crate::calendar::days_left_out;
 use crate::canonical::Hex32;
 use crate::fault::{self, Fault};
 use crate::list::ballot_outcome::BallotOutcome;
@@ -19,9 +18,10 @@ use crate::list::entry_id::EntryId;
 use crate::list::reverse_silence::ReverseSilence;
 use crate::list::silence::{Clock, SilenceState};
 use crate::list::verdict::{Rejection, Verdict};
-use crate::member::MemberId;
+use crate::members::calendar::days_left_out;
+use crate::members::member::MemberId;
+use crate::members::rule::Rule;
 use crate::record::RecordId;
-use crate::rule::Rule;
 use crate::timestamp::Timestamp;
 
 /// Whether a ballot is open, and how it ended.

@@ -5,7 +5,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::code::{Code as _, RawCode};
 use crate::list::entry_id::EntryId;
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 
 crate::code::codes! {
     /// The result of a closed ballot. Released clients print the English text, so it does not change.

@@ -5,13 +5,13 @@ use crate::canonical::Hex32;
 use crate::document_version::DocumentVersion;
 use crate::dsse::{Envelope, InvalidEnvelope, KeyId, PublicKey};
 use crate::fault::{self, Fault};
-use crate::genesis::{check_endpoint, check_roots};
 use crate::list::command::{Command, Motion, PublicText, Statement, Submission};
 use crate::list::refusal::Refusal;
-use crate::member::MemberId;
+use crate::members::genesis::{check_endpoint, check_roots};
+use crate::members::member::MemberId;
+use crate::members::roster::keyring::Keyring;
 use crate::merkle;
 use crate::proposal::{Proposal, PublicPart};
-use crate::roster::keyring::Keyring;
 use crate::subject::check_prose;
 use crate::violation::{FieldProblem, Violations};
 

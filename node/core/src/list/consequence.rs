@@ -3,7 +3,7 @@
 use crate::list::ballot_outcome::BallotOutcome;
 use crate::list::command::{BallotId, Choice, Motion};
 use crate::list::entry_id::EntryId;
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 use crate::reason::Reason;
 use crate::timestamp::Timestamp;
 

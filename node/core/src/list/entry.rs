@@ -6,7 +6,7 @@ use crate::canonical::Hex32;
 use crate::edtf::PartialDate;
 use crate::list::command::{BallotId, Ground, Measure, MeasureStanding};
 use crate::list::entry_id::EntryId;
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 use crate::record::RecordId;
 use crate::timestamp::Timestamp;
 

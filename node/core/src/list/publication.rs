@@ -4,17 +4,17 @@
 use serde::{Deserialize, Serialize};
 
 use crate::canonical::{self, Hex32};
-use crate::contact::Contact;
 use crate::dsse::PublicKey;
 use crate::edtf::PartialDate;
-use crate::genesis::{RosterMember, first_version, is_first_version};
 use crate::list::command::{BallotId, Ground, Measure, MeasureId};
 use crate::list::entry_id::EntryId;
-use crate::member::MemberId;
+use crate::members::contact::Contact;
+use crate::members::genesis::{RosterMember, first_version, is_first_version};
+use crate::members::member::MemberId;
+use crate::members::roster::members::MemberState;
+use crate::members::rule::{BallotKind, Rule};
+use crate::members::spiffe::TrustDomain;
 use crate::merkle;
-use crate::roster::members::MemberState;
-use crate::rule::{BallotKind, Rule};
-use crate::spiffe::TrustDomain;
 use crate::timestamp::Timestamp;
 
 /// What is published.

@@ -4,9 +4,9 @@ use crate::canonical::Hex32;
 use crate::dsse::KeyId;
 use crate::list::command::{CommandId, MeasureId};
 use crate::list::entry_id::EntryId;
-use crate::member::MemberId;
+use crate::members::member::MemberId;
+use crate::members::spiffe::TrustDomain;
 use crate::reason::Reason;
-use crate::spiffe::TrustDomain;
 use crate::timestamp::Timestamp;
 use crate::violation::{FieldProblem, FieldViolation};
 

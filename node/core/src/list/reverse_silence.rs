@@ -18,8 +18,8 @@ use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
-use crate::calendar::days_after;
-use crate::member::MemberId;
+use crate::members::calendar::days_after;
+use crate::members::member::MemberId;
 use crate::timestamp::Timestamp;
 
 /// The state of a ballot that is decided by reverse silence.

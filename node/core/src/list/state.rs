@@ -6,7 +6,6 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::canonical::Hex32;
-use crate::genesis::Genesis;
 use crate::list::ballot::{Ballot, Procedure};
 use crate::list::checked::Checked;
 use crate::list::command::{BallotId, Command, CommandId, MeasureId, Motion};
@@ -16,11 +15,12 @@ use crate::list::entry_id::EntryId;
 use crate::list::liveness::Attestation;
 use crate::list::publication::{Authority, Publication};
 use crate::list::used_ids::{UsedId, UsedIds};
-use crate::member::MemberId;
+use crate::members::genesis::Genesis;
+use crate::members::member::MemberId;
+use crate::members::roster::members::Roster;
+use crate::members::rule::{self, BallotKind};
 use crate::merkle::MerkleLog;
 use crate::record::RecordId;
-use crate::roster::members::Roster;
-use crate::rule::{self, BallotKind};
 use crate::timestamp::Timestamp;
 
 /// What an accepted command did.

@@ -9,7 +9,6 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::canonical::{self, Hex32, InvalidJson};
-use crate::genesis::Genesis;
 use crate::list::ballot::Ballot;
 use crate::list::command::{BallotId, MeasureId};
 use crate::list::command_log::{CommandLog, SEGMENT_COMMANDS};
@@ -19,9 +18,10 @@ use crate::list::liveness::Attestation;
 use crate::list::publication::Publication;
 use crate::list::state::{ListState, StatePosition};
 use crate::list::used_ids::Remembered;
-use crate::member::MemberId;
+use crate::members::genesis::Genesis;
+use crate::members::member::MemberId;
+use crate::members::roster::members::RosterDocument;
 use crate::record::RecordId;
-use crate::roster::members::RosterDocument;
 use crate::timestamp::Timestamp;
 
 const FORMAT: &str = "comity-list-state/1";

@@ -20,7 +20,7 @@ mod stored_state;
 mod votes;
 mod world;
 
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 use crate::testing::{Federation, History, member};
 
 /// FR, DE, CA, AU, who list by two thirds: three of four.

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 
 /// The decision on a ballot so far.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::canonical;
 use crate::marking::{Marking, Tier};
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 use crate::timestamp::Timestamp;
 use crate::violation::{FieldProblem, Violations};
 

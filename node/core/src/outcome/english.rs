@@ -5,7 +5,7 @@ use std::fmt;
 use crate::approval::CautionCode;
 use crate::count::counted;
 use crate::list::BallotId;
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 use crate::no_access::NoAccess;
 use crate::outcome::{BallotAfter, NodeAfterLoss, NotInForce, Outcome, PartlyHidden};
 use crate::record::RecordId;

@@ -5,7 +5,7 @@
 use crate::canonical::Hex32;
 use crate::erasure::ErasureResidue;
 use crate::list::{BallotOutcome, Choice, EntryId, MeasureId};
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 use crate::no_access::NoAccess;
 use crate::outcome::{BallotAfter, NodeAfterLoss, NotInForce, Outcome, PartlyHidden};
 use crate::reason::Reason;

@@ -32,7 +32,7 @@ pub enum Recording {
     Routine,
 }
 
-/// Whom an RPC admits besides those with all the rights of their role. See [`crate::pins`].
+/// Whom an RPC admits besides those with all the rights of their role. See [`crate::members::pins`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Admits {
     NobodyElse,

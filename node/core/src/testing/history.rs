@@ -8,12 +8,12 @@ use crate::dsse::Envelope;
 use crate::export::{
     ExportedAnnulments, ExportedCommands, ExportedPublication, ExportedText, ListExport, annulling_leaves,
 };
-use crate::genesis::Genesis;
 use crate::list::{
     Accepted, Authority, Ballot, BallotId, Choice, EntryId, Event, ListState, Motion, PublicText, Publication, Refusal,
     Submission,
 };
-use crate::member::MemberId;
+use crate::members::genesis::Genesis;
+use crate::members::member::MemberId;
 use crate::merkle::{self, MerkleLog};
 use crate::testing::{Federation, Snapshot, ballot_id, proposal_id};
 

@@ -1,15 +1,15 @@
 //! Short forms of members' commands, for tests.
 
 use crate::canonical::Hex32;
-use crate::contact::Contact;
 use crate::dsse::PublicKey;
 use crate::list::{
     Accepted, Acknowledge, AttachMeasure, BallotId, ChangeContact, Choice, Command, CommandId, EndMeasure,
     EnrollPerson, EntryId, ExtendHold, Hold, LiftHold, Measure, Motion, Object, Refusal, RequireSignatures, Review,
     RevokeKeys, RevokePerson, RotateKeys, Submission,
 };
-use crate::member::MemberId;
-use crate::spiffe::Role;
+use crate::members::contact::Contact;
+use crate::members::member::MemberId;
+use crate::members::spiffe::Role;
 use crate::testing::{Federation, History, ballot_id, public_text, statement_text};
 use crate::timestamp::Timestamp;
 

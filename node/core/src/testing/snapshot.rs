@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::canonical::Hex32;
 use crate::list::{Attestation, Ballot, BallotId, CommandId, Entry, EntryId, ListState, MeasureId};
-use crate::member::MemberId;
+use crate::members::member::MemberId;
+use crate::members::roster::MemberState;
+use crate::members::rule::Rules;
+use crate::members::spiffe::TrustDomain;
 use crate::record::RecordId;
-use crate::roster::MemberState;
-use crate::rule::Rules;
-use crate::spiffe::TrustDomain;
 use crate::timestamp::Timestamp;
 
 /// Two states are equal if their snapshots are.

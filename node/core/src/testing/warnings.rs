@@ -3,8 +3,8 @@
 #![allow(clippy::unwrap_used, reason = "only tests use it")]
 
 use crate::dsse::KeyId;
-use crate::member::MemberId;
-use crate::party_group::GroupName;
+use crate::members::member::MemberId;
+use crate::members::party_group::GroupName;
 use crate::timestamp::Timestamp;
 use crate::warning::{ClockEvidence, UnreportedCause, Warning};
 

@@ -9,7 +9,7 @@ use crate::canonical::{self, Hex32};
 use crate::digest::sha256_of;
 use crate::document::{Document, LinkTarget, ReadBody, SourcesBody};
 use crate::marking::Marking;
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 use crate::record::{RecordId, RecordKind, VersionId};
 use crate::release::ReleaseLevel;
 use crate::timestamp::Timestamp;

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use crate::canonical::{self, Hex32, InvalidJson};
 use crate::document::Document;
 use crate::dsse::{Envelope, InvalidEnvelope};
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 use crate::merkle::{self, MerkleLog};
 use crate::record::RecordId;
 use crate::timestamp::Timestamp;

@@ -1,7 +1,7 @@
 //! What can be wrong with a field.
 
 use crate::marking::tier::Tier;
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 
 crate::code::codes! {
     /// The kind of a problem. Clients choose their words by it.

@@ -4,7 +4,7 @@ use std::fmt;
 
 use super::{ClockEvidence, DAY_S, UnreportedCause, Warning};
 use crate::count::counted;
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 use crate::timestamp::Timestamp;
 
 const REPLACE_FILE: &str = "issue a new one and replace the file; the node reloads it";

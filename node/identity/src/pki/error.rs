@@ -16,7 +16,7 @@ pub enum PkiError {
     #[error(transparent)]
     File(#[from] KeyFileError),
     #[error("{0}; choose another name")]
-    Name(#[from] comity_core::spiffe::InvalidSpiffeId),
+    Name(#[from] comity_core::members::spiffe::InvalidSpiffeId),
     #[error("expected 1 to {max} DNS names", max = MAX_DNS_NAMES)]
     DnsNames,
     #[error("validity: expected at least one second, ending before the year 9999")]

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use comity_bench::report::note;
 use comity_core::Timestamp;
-use comity_core::genesis::Genesis;
 use comity_core::list::EntryId;
+use comity_core::members::genesis::Genesis;
 use comity_core::testing::{Depth, Federation, History, Say, measure, member};
 
 /// A list that grows.

@@ -1,10 +1,10 @@
 //! The motions that a member tables.
 
 use comity_core::MemberId;
-use comity_core::genesis::RosterMember;
 use comity_core::list::{EntryId, EntryStatus, Ground, ListState, Motion, ReplacedKeys, Submission};
-use comity_core::roster::{MemberState, MemberStatus};
-use comity_core::rule::BallotKind;
+use comity_core::members::genesis::RosterMember;
+use comity_core::members::roster::{MemberState, MemberStatus};
+use comity_core::members::rule::BallotKind;
 use comity_core::testing::{proposal_id, public_text, roster_member, statement_text};
 
 use crate::plan::rule;

@@ -1,8 +1,8 @@
 //! Commands without a ballot: measures, reviews, keys and people.
 
 use comity_core::MemberId;
-use comity_core::contact::Contact;
 use comity_core::list::{Command, EntryId, EntryStatus, ListState, ReplaceNode, Submission};
+use comity_core::members::contact::Contact;
 use comity_core::testing::{Say, command_id, measure};
 
 use crate::world::{Machine, World};

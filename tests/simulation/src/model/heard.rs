@@ -1,7 +1,7 @@
 //! The rules for silence from version 2 on: which nodes were heard, and how that changes a ballot.
 
-use comity_core::calendar::days_after;
 use comity_core::list::{Choice, Motion};
+use comity_core::members::calendar::days_after;
 use comity_core::{MemberId, Timestamp};
 
 use super::ballot::{Ballot, DecidedBy, End, Mark};

@@ -3,7 +3,7 @@
 use comity_core::MemberId;
 use comity_core::dsse::PublicKey;
 use comity_core::list::{Command, EntryId, Motion};
-use comity_core::roster::MemberStatus;
+use comity_core::members::roster::MemberStatus;
 
 use super::{Model, subject};
 

@@ -3,7 +3,7 @@
 use comity_client::ContextsFile;
 use comity_console::Person;
 use comity_core::Role::{Admin, Approver, Operator};
-use comity_core::rule::BallotKind;
+use comity_core::members::rule::BallotKind;
 
 use crate::console::visitor::{Visitor, keys};
 use crate::support::Setup;

@@ -1,7 +1,7 @@
 //! What a minister gets on paper.
 
 use comity_core::Role::Operator;
-use comity_core::rule::BallotKind;
+use comity_core::members::rule::BallotKind;
 use comity_tests::browser::Browser;
 
 use crate::console::browser::{act_as, axe, look, printed_pages};

@@ -2,7 +2,7 @@
 
 use comity_cli::Exit;
 use comity_core::Role::{Approver, Operator};
-use comity_core::rule::BallotKind;
+use comity_core::members::rule::BallotKind;
 use comity_testkit::wait_until;
 use comity_tests::browser::Browser;
 

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use comity_console::{Console, ConsoleSettings};
 use comity_core::Role;
-use comity_core::rule::BallotKind;
+use comity_core::members::rule::BallotKind;
 use comity_demo::console::people;
 use comity_tests::browser::Browser;
 

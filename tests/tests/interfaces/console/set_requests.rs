@@ -1,7 +1,7 @@
 //! Operators table, answer and add measures to many at once, without a terminal.
 
 use comity_core::Role::Operator;
-use comity_core::rule::BallotKind;
+use comity_core::members::rule::BallotKind;
 use comity_testkit::wait_until;
 use comity_tests::browser::Browser;
 

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use comity_cli::NODE_PROCESS;
 use comity_core::Role::{self, Approver, Auditor, Operator, Policy};
-use comity_core::rule::{BallotKind, Rules};
+use comity_core::members::rule::{BallotKind, Rules};
 use comity_demo::federation::NodeProgram;
 use comity_testkit::wait_until;
 use comity_tests::browser::Browser;

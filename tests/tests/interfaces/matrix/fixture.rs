@@ -2,7 +2,7 @@
 
 use comity_core::Role::{Operator, Policy};
 use comity_core::export::ListExport;
-use comity_core::rule::{BallotKind, Rules};
+use comity_core::members::rule::{BallotKind, Rules};
 use comity_demo::federation::Plan;
 use comity_tests::federation::plan_by;
 use serde_json::Value;

@@ -1,6 +1,6 @@
 //! The seals of decisions, and the end of a dismissal.
 
-use comity_core::calendar::days_after;
+use comity_core::members::calendar::days_after;
 use comity_screen::{Decision, DecisionKind, ReceiptFolder};
 
 use super::daily::{TWO, decide, first_day};

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use comity_app::{DraftTarget, DraftWrite, DraftWritten, Node};
 use comity_core::access::{AccessedResource, NOTHING_SHOWN};
-use comity_core::pins::{NotAdmitted, Restriction};
+use comity_core::members::pins::{NotAdmitted, Restriction};
 use comity_core::proposal::Proposal;
 use comity_core::reason::Reason;
 use comity_core::{FieldProblem, RecordId};

@@ -27,7 +27,7 @@ impl Nodes {
         let federation = Federation::with(count, |document| {
             document.rules_version = 2;
             let rule = "no_objection(period=2,notice=1)".parse().unwrap();
-            document.rules.set(comity_core::rule::BallotKind::List, rule);
+            document.rules.set(comity_core::members::rule::BallotKind::List, rule);
         });
         let list = ListState::new(federation.genesis.clone());
         let schedules = federation.voters().into_iter().map(|member| Schedule::new(member, 1_800)).collect();

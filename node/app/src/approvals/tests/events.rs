@@ -3,7 +3,7 @@
 use comity_core::canonical::{self, Hex32};
 use comity_core::document::GrantDecision;
 use comity_core::list::Choice;
-use comity_core::pins::Pins;
+use comity_core::members::pins::Pins;
 use comity_core::testing::member;
 use comity_core::{RecordId, Timestamp};
 use comity_store::records::{NewShare, StoredShare};

@@ -5,7 +5,7 @@ use std::os::unix::fs::DirBuilderExt as _;
 use std::path::{Path, PathBuf};
 
 use comity_core::Tier;
-use comity_core::genesis::RosterMember;
+use comity_core::members::genesis::RosterMember;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 

@@ -58,7 +58,10 @@ fn the_code_of_the_node_counts_and_an_unknown_code_leaves_the_english_text() {
 #[test]
 fn every_kind_of_the_core_is_known_and_a_newer_kind_does_not_fail() {
     let known: Vec<&str> = BallotKind::ALL.iter().map(|kind| kind.as_str()).collect();
-    assert_eq!(known, [&comity_core::rule::BallotKind::ALL.map(|kind| kind.as_str())[..], &["erase_texts"]].concat());
+    assert_eq!(
+        known,
+        [&comity_core::members::rule::BallotKind::ALL.map(|kind| kind.as_str())[..], &["erase_texts"]].concat()
+    );
     assert_eq!(Ballot::read(v1::Ballot { kind: "newer".into(), ..open() }).unwrap().kind, BallotKind::Unknown);
 }
 

@@ -13,8 +13,8 @@ use std::task::{Context, Poll};
 
 use comity_consensus::{Consensus, ConsensusConfig, OpenError, OpenLogError, Timing, Tuning};
 use comity_core::canonical::Hex32;
-use comity_core::genesis::{Genesis, RosterMember};
 use comity_core::list::{BallotState, Choice, ListState, Motion, ReplacedKeys, Submission};
+use comity_core::members::genesis::{Genesis, RosterMember};
 use comity_core::testing::{Federation, MemberKeys, members, roster_member};
 use comity_core::{MemberId, Role};
 use comity_identity::pki::{AUTHORITY_VALID_DAYS, Authority, days};
@@ -110,7 +110,7 @@ impl World {
     }
 
     /// The same, with a changed genesis.
-    pub(crate) fn edited(count: usize, edit: impl FnOnce(&mut comity_core::genesis::GenesisDocument)) -> Self {
+    pub(crate) fn edited(count: usize, edit: impl FnOnce(&mut comity_core::members::genesis::GenesisDocument)) -> Self {
         let authorities: BTreeMap<MemberId, Authority> = members(count)
             .into_iter()
             .map(|member| {

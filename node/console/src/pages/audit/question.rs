@@ -7,7 +7,7 @@ use comity_client::audit_report::{Figure, Section, Selection};
 use comity_core::access::Outcome;
 use comity_core::access::certificate::names_certificate;
 use comity_core::list::EntryId;
-use comity_core::pins::{PINS, PINS_APPLIED, PINS_FROM_FILE};
+use comity_core::members::pins::{PINS, PINS_APPLIED, PINS_FROM_FILE};
 use comity_core::reason::Reason;
 use comity_core::rpc::{Recording, Rpc};
 use comity_core::{MemberId, RecordId, Role, SpiffeId};

@@ -1,7 +1,7 @@
 use comity_client::Coded;
 use comity_client::answer::Consequences;
 use comity_core::list::{BallotAnswer, BallotId, EntryId, Hypothesis, Motion, Procedure, ReplacedKeys};
-use comity_core::rule::{self, Rule};
+use comity_core::members::rule::{self, Rule};
 use comity_core::testing::{Federation, History, member, proposal_id, roster_member};
 
 use super::*;

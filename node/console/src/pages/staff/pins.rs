@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use askama::Template;
 use comity_client::answer::PinnedKeys;
-use comity_core::pins::{PINS, Pins, Restriction};
+use comity_core::members::pins::{PINS, Pins, Restriction};
 use comity_core::{Role, SpiffeId};
 
 use crate::language::Language;

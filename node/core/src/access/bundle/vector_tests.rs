@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::access::LogRoster;
-use crate::genesis::Genesis;
+use crate::members::genesis::Genesis;
 use crate::testing::{AccessLogOf, Federation, member};
 
 const GENESIS: &[u8] = include_bytes!("../vectors/genesis.json");

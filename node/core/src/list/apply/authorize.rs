@@ -8,7 +8,7 @@ use crate::list::checked::Checked;
 use crate::list::command::Command;
 use crate::list::refusal::Refusal;
 use crate::list::state::ListState;
-use crate::roster::{MemberState, MemberStatus, PersonName};
+use crate::members::roster::{MemberState, MemberStatus, PersonName};
 
 impl ListState {
     /// Checks that the member's status lets it send this command.

@@ -17,7 +17,7 @@ use crate::list::publication::{Authority, Consent, Decided, Publication};
 use crate::list::refusal::Refusal;
 use crate::list::state::{Event, ListState};
 use crate::list::verdict::Verdict;
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 
 impl ListState {
     /// What would happen if a member did this now, and then nobody did anything more. Never empty. The state does not change.

@@ -3,9 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use crate::calendar::months_after;
 use crate::canonical::Hex32;
-use crate::genesis::RosterMember;
 use crate::list::apply::Step;
 use crate::list::ballot::{Ballot, Procedure};
 use crate::list::command::{Choice, Ground, Motion, ReplacedKeys};
@@ -15,10 +13,12 @@ use crate::list::publication::{
     Authority, Consent, Decided, Publication, PublishedEvent, PublishedMember, PublishedProcedure,
 };
 use crate::list::state::{Event, ListState};
-use crate::member::MemberId;
+use crate::members::calendar::months_after;
+use crate::members::genesis::RosterMember;
+use crate::members::member::MemberId;
+use crate::members::roster::{MemberState, MemberStatus};
+use crate::members::rule::Rule;
 use crate::record::RecordId;
-use crate::roster::{MemberState, MemberStatus};
-use crate::rule::Rule;
 
 impl ListState {
     /// Whether an adopted ballot can still be carried out. Otherwise the reason why not.

@@ -9,8 +9,8 @@ use crate::list::command::{EnrollPerson, RequireSignatures, RevokeKeys, RevokePe
 use crate::list::publication::{Authority, Consent, PublishedEvent, PublishedMember};
 use crate::list::refusal::Refusal;
 use crate::list::state::ListState;
-use crate::member::MemberId;
-use crate::roster::{MemberState, Person, PersonName};
+use crate::members::member::MemberId;
+use crate::members::roster::{MemberState, Person, PersonName};
 
 impl ListState {
     fn standing_of(&self, member: MemberId) -> Result<&MemberState, Refusal> {

@@ -1,12 +1,12 @@
 //! Commands about national measures and reviews, on which each member decides alone.
 
-use crate::calendar::months_after;
 use crate::list::apply::Step;
 use crate::list::command::{AttachMeasure, EndMeasure, Review};
 use crate::list::entry::{AttachedMeasure, Entry, EntryStatus};
 use crate::list::publication::{Authority, PublishedEvent};
 use crate::list::refusal::Refusal;
 use crate::list::state::ListState;
+use crate::members::calendar::months_after;
 use crate::violation::Violations;
 
 fn refuse_first(violations: &Violations) -> Result<(), Refusal> {

@@ -22,7 +22,7 @@ use crate::list::command::ReplaceNode;
 use crate::list::publication::{Authority, Consent, PublishedEvent, PublishedMember};
 use crate::list::refusal::Refusal;
 use crate::list::state::ListState;
-use crate::roster::MAX_INCARNATION;
+use crate::members::roster::MAX_INCARNATION;
 
 impl ListState {
     pub(super) fn replace_node(&mut self, replace: &ReplaceNode, step: &mut Step<'_>) -> Result<(), Refusal> {

@@ -10,7 +10,7 @@ use crate::list::ballot::{Ballot, BallotState};
 use crate::list::command::{BallotId, Motion};
 use crate::list::state::{Event, ListState, Matter};
 use crate::list::verdict::{Rejection, Verdict};
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 use crate::timestamp::Timestamp;
 
 impl ListState {

@@ -7,7 +7,7 @@ use crate::list::refusal::Refusal;
 use crate::list::silence::{HoldEnd, SilenceState};
 use crate::list::state::{Event, ListState};
 use crate::list::verdict::Rejection;
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 
 impl ListState {
     /// The silence procedure of an open ballot on which this member can vote.

@@ -10,8 +10,8 @@ use crate::list::refusal::Refusal;
 use crate::list::reverse_silence::ReverseSilence;
 use crate::list::silence::{Acknowledged, SilenceState};
 use crate::list::state::{Event, ListState, Matter};
-use crate::member::MemberId;
-use crate::rule::Rule;
+use crate::members::member::MemberId;
+use crate::members::rule::Rule;
 
 /// The most open ballots of one member.
 pub(super) const MAX_OPEN_BALLOTS: usize = 1_000;

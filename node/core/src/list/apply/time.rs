@@ -8,7 +8,7 @@ use crate::list::liveness::{Attestation, leaps};
 use crate::list::refusal::Refusal;
 use crate::list::state::{Event, ListState};
 use crate::list::used_ids::attestation_expires;
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 use crate::timestamp::Timestamp;
 
 /// The shortest time between two attestations of a member.

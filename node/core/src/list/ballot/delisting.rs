@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 
 use super::{Ballot, Procedure};
-use crate::calendar::days_after;
 use crate::list::command::{Choice, Motion};
 use crate::list::reverse_silence::ReverseSilence;
 use crate::list::verdict::{Rejection, Verdict};
-use crate::member::MemberId;
+use crate::members::calendar::days_after;
+use crate::members::member::MemberId;
 
 impl Ballot {
     fn others(&self) -> impl Iterator<Item = MemberId> {

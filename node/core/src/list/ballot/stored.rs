@@ -22,7 +22,7 @@ pub(super) mod votes {
     use litemap::LiteMap;
     use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-    use crate::member::MemberId;
+    use crate::members::member::MemberId;
 
     pub(crate) fn serialize<V: Serialize, S: Serializer>(
         votes: &LiteMap<MemberId, V>,

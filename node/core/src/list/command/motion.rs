@@ -5,11 +5,11 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 use crate::dsse::PublicKey;
-use crate::genesis::RosterMember;
 use crate::list::entry_id::EntryId;
-use crate::member::MemberId;
+use crate::members::genesis::RosterMember;
+use crate::members::member::MemberId;
+use crate::members::rule::{BallotKind, Rule};
 use crate::record::RecordId;
-use crate::rule::{BallotKind, Rule};
 
 /// What the members vote on.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

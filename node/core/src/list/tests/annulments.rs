@@ -1,11 +1,11 @@
 //! Version 4 of the rules: the annulment of a former entry, one beside another ballot, and the erasure of texts.
 
 use super::{ca, de, fr};
-use crate::calendar::days_after;
 use crate::export::{ListExport, PublishedStatus};
 use crate::list::{
     BallotOutcome, Choice, Delisting, EntryId, EntryStatus, Event, Ground, MootReason, Motion, Procedure, Refusal,
 };
+use crate::members::calendar::days_after;
 use crate::testing::{Depth, Federation, History, Say, measure, proposal_id};
 
 /// Three members, and an entry of FR.

@@ -10,8 +10,8 @@ use crate::list::{
     Authority, BallotAnswer, BallotId, BallotOutcome, BallotState, Choice, Consequence, EntryId, Event, Ground,
     Hypothesis, Motion, Publication, Submission,
 };
-use crate::member::MemberId;
-use crate::rule::{BallotKind, Rule, Rules};
+use crate::members::member::MemberId;
+use crate::members::rule::{BallotKind, Rule, Rules};
 use crate::testing::{Federation, History, Say, measure, proposal_id, tries};
 use crate::timestamp::Timestamp;
 

@@ -1,9 +1,9 @@
 //! A member's address for the public: its own command, from version 2 of the rules on.
 
 use super::{ca, de, fr, version_two};
-use crate::contact::Contact;
 use crate::export::ListExport;
 use crate::list::{Motion, Refusal};
+use crate::members::contact::Contact;
 use crate::testing::{Depth, Federation, History, Say, Snapshot, member, roster_member};
 
 fn at(email: &str) -> Contact {
@@ -45,8 +45,11 @@ fn addresses_for_the_public_need_version_two() {
     history.decide(fr(), Motion::Admit { member: Box::new(row.clone()) });
     assert_eq!(history.state.roster().get(row.member).unwrap().row.contact, row.contact);
     // A recipient has no address for the public.
-    let recipient =
-        crate::genesis::RosterMember { voting: false, contact: row.contact, ..roster_member(41, member("OPCW")) };
+    let recipient = crate::members::genesis::RosterMember {
+        voting: false,
+        contact: row.contact,
+        ..roster_member(41, member("OPCW"))
+    };
     let refusal = history.refuse_motion(fr(), Motion::Admit { member: Box::new(recipient) });
     assert!(matches!(&refusal, Refusal::Field { field, .. } if field == "motion.admit.member.contact"), "{refusal}");
 }

@@ -8,7 +8,7 @@ use crate::list::{
     Accepted, BallotId, BallotState, Choice, Entry, EntryId, EntryStatus, Event, Ground, Motion, Procedure, Refusal,
     Rejection,
 };
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 use crate::testing::{History, Say, measure, proposal_id};
 use crate::timestamp::Timestamp;
 

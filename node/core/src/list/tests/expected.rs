@@ -5,8 +5,8 @@
 
 use super::{au, ca, de, fr};
 use crate::list::{BallotId, BallotState, Choice, Clock, EntryId, Ground, Motion, Refusal, Rejection, SilenceState};
-use crate::member::MemberId;
-use crate::rule::Rules;
+use crate::members::member::MemberId;
+use crate::members::rule::Rules;
 use crate::testing::{Federation, History, MemberKeys, Say, measure};
 use crate::timestamp::Timestamp;
 

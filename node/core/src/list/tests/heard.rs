@@ -7,7 +7,7 @@ use super::{au, ca, de, fr};
 use crate::list::{
     BallotId, BallotState, Choice, Clock, Ground, Measure, Motion, Procedure, Refusal, Rejection, SilenceState,
 };
-use crate::rule::{BallotKind, Rules};
+use crate::members::rule::{BallotKind, Rules};
 use crate::testing::{Federation, History, Say, measure};
 use crate::timestamp::Timestamp;
 

@@ -328,13 +328,13 @@ fn a_wrong_signature_of_either_key_is_refused() {
 #[test]
 fn the_people_of_a_member_are_limited() {
     let mut history = four();
-    let person = crate::roster::Person {
+    let person = crate::members::roster::Person {
         name: "x".parse().unwrap(),
         role: crate::Role::Operator,
         key: public(&person(1)),
         revoked: true,
     };
-    let limit = crate::roster::MemberState::MAX_PEOPLE;
+    let limit = crate::members::roster::MemberState::MAX_PEOPLE;
     history.state.roster.members.get_mut(&de()).unwrap().people = vec![person; limit];
     let key = self::person(2);
     let enrolment = command(&mut history, Say::Enroll("desk-1", public(&key)));

@@ -12,13 +12,13 @@ use super::stored_state::check_restored;
 use super::world::{End, World};
 use crate::canonical::Hex32;
 use crate::export::{Known, ListExport, UnprovenExport, in_memory};
-use crate::genesis::Genesis;
 use crate::list::{
     Accepted, Authority, BallotState, Choice, EntryStatus, Event, Ground, ListState, Publication, PublishedEvent,
     PublishedProcedure, Refusal, Rejection,
 };
-use crate::member::MemberId;
-use crate::rule::{BallotKind, Rule, Rules};
+use crate::members::genesis::Genesis;
+use crate::members::member::MemberId;
+use crate::members::rule::{BallotKind, Rule, Rules};
 use crate::testing::{Depth, Federation, History, MemberKeys, Snapshot, member, tries};
 use crate::timestamp::Timestamp;
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::{au, ca, de, four, fr};
 use crate::list::{BallotState, Choice, Command, EntryId, Refusal, Rejection};
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 use crate::testing::{Federation, History, command_id, proposal_id, public_text};
 use crate::timestamp::Timestamp;
 

@@ -7,10 +7,10 @@ use serde_json::Value;
 
 use super::stored_state::fill;
 use crate::canonical::Hex32;
-use crate::genesis::Genesis;
 use crate::list::state::StatePosition;
 use crate::list::{ListState, check_accepted};
-use crate::roster::KeptRoster;
+use crate::members::genesis::Genesis;
+use crate::members::roster::KeptRoster;
 
 /// A file in `tests/released`.
 macro_rules! kept {

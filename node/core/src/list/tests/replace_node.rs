@@ -7,7 +7,7 @@ use crate::canonical::Hex32;
 use crate::dsse::PublicKey;
 use crate::export::ListExport;
 use crate::list::{Choice, Command, Motion, Refusal, ReplaceNode, ReplacedKeys, Submission};
-use crate::roster::{MAX_INCARNATION, MemberStatus};
+use crate::members::roster::{MAX_INCARNATION, MemberStatus};
 use crate::testing::{Depth, Federation, History, MemberKeys, Say, Snapshot, command_id, roster_member};
 
 fn public(key: &SigningKey) -> PublicKey {
@@ -182,7 +182,7 @@ fn revoked_keys_stay_revoked_until_replaced() {
 
 #[test]
 fn votes_stay_but_acknowledgements_of_a_lost_node_do_not() {
-    let rules = |document: &mut crate::genesis::GenesisDocument| {
+    let rules = |document: &mut crate::members::genesis::GenesisDocument| {
         document.rules_version = 2;
         document.rules.list = "no_objection".parse().unwrap();
     };

@@ -1,12 +1,12 @@
 //! Changes of the roster and of its rules.
 
 use super::{au, ca, de, four, fr};
-use crate::genesis::{Genesis, RosterMember};
 use crate::list::{BallotState, Choice, Motion, Refusal, Rejection, ReplacedKeys};
 use crate::marking::Tier;
-use crate::member::MemberId;
-use crate::roster::{MAX_INCARNATION, MemberStatus};
-use crate::rule::{BallotKind, Rule};
+use crate::members::genesis::{Genesis, RosterMember};
+use crate::members::member::MemberId;
+use crate::members::roster::{MAX_INCARNATION, MemberStatus};
+use crate::members::rule::{BallotKind, Rule};
 use crate::testing::{Federation, History, MemberKeys, Say, Snapshot, member, roster_member};
 
 fn nz() -> MemberId {
@@ -295,7 +295,7 @@ fn open_ballots_keep_the_rule_of_their_tabling() {
     assert_eq!(history.ballot(after).needed(), Some(4));
     let refusal = history.refuse_motion(fr(), Motion::ChangeRule { kind: BallotKind::List, rule });
     assert!(matches!(refusal, Refusal::NoChange(_)));
-    let bad = Rule::Quorum(crate::rule::Fraction { numerator: 2, denominator: 1 });
+    let bad = Rule::Quorum(crate::members::rule::Fraction { numerator: 2, denominator: 1 });
     let refusal = history.refuse_motion(fr(), Motion::ChangeRule { kind: BallotKind::List, rule: bad });
     assert!(matches!(refusal, Refusal::Field { .. }));
     // Only the rule for this kind has changed.

@@ -6,8 +6,8 @@ use crate::list::{
     BallotId, BallotState, Choice, Clock, Event, HoldEnd, Motion, PlacedHold, Publication, PublishedProcedure, Refusal,
     Rejection, SilenceState,
 };
-use crate::member::MemberId;
-use crate::rule::Rules;
+use crate::members::member::MemberId;
+use crate::members::rule::Rules;
 use crate::testing::{Federation, History, Say};
 use crate::timestamp::Timestamp;
 
@@ -419,7 +419,7 @@ fn a_minority_cannot_end_a_period_early() {
 #[test]
 fn ballots_are_decided_in_the_order_in_which_they_are_due() {
     // CA's suspension is adopted by silence on the day before the listing that needs CA.
-    let rules = |document: &mut crate::genesis::GenesisDocument| {
+    let rules = |document: &mut crate::members::genesis::GenesisDocument| {
         let list = "no_objection(period=10,notice=5,presence=1/1)".parse().unwrap();
         let suspend = "no_objection(period=9,notice=5)".parse().unwrap();
         document.rules = Rules { list, suspend, ..Rules::uniform("quorum(2/3)".parse().unwrap()) };

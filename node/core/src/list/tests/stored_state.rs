@@ -1,10 +1,10 @@
 //! Stored states, and replay protection without old ids.
 
 use super::{de, fr};
-use crate::calendar::days_after;
 use crate::canonical::Hex32;
 use crate::list::state::StatePosition;
 use crate::list::{AttestTime, Ballot, Choice, Command, InvalidState, ListState, Refusal, SEGMENT_COMMANDS};
+use crate::members::calendar::days_after;
 use crate::testing::{Federation, History, Snapshot};
 use crate::timestamp::Timestamp;
 

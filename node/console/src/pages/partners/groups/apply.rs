@@ -2,7 +2,7 @@
 
 use comity_client::answer::{PoliciesRequest, Policy};
 use comity_core::MemberId;
-use comity_core::party_group::{PartyGroup, PartyOrGroup};
+use comity_core::members::party_group::{PartyGroup, PartyOrGroup};
 use comity_core::policy_preview::PolicyPreview;
 
 use super::group;

@@ -1,7 +1,7 @@
 //! The form for deleting a group.
 
 use comity_client::answer::PartyGroups;
-use comity_core::party_group::GroupName;
+use comity_core::members::party_group::GroupName;
 
 use super::group;
 use crate::marking::HighestMarking;

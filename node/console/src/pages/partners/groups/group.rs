@@ -2,7 +2,7 @@
 
 use comity_client::answer::{PartyGroups, Policy};
 use comity_client::{CallError, Node};
-use comity_core::party_group::{GroupName, PartyGroup};
+use comity_core::members::party_group::{GroupName, PartyGroup};
 
 use crate::language::Language;
 use crate::pages::partners::policy::{InForce, partners_breadcrumb};

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use comity_client::answer::PartyGroups;
 use comity_core::MemberId;
-use comity_core::party_group::{GroupName, PartyGroup};
+use comity_core::members::party_group::{GroupName, PartyGroup};
 
 use super::group;
 use crate::language::Language;

@@ -2,7 +2,7 @@
 
 use askama::Template;
 use comity_client::answer::Policy;
-use comity_core::party_group::PartyGroup;
+use comity_core::members::party_group::PartyGroup;
 use comity_core::{MemberId, Role};
 
 use super::group;

@@ -3,8 +3,8 @@
 use super::ballot::{Ballot, HOUR, How};
 use super::{Person, World};
 use crate::list::{Command, Motion};
-use crate::member::MemberId;
-use crate::roster::MemberStatus;
+use crate::members::member::MemberId;
+use crate::members::roster::MemberStatus;
 use crate::timestamp::Timestamp;
 
 impl World {

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use crate::calendar::months_after;
 use crate::canonical::Hex32;
 use crate::list::{BallotId, Choice, Motion, Vote};
-use crate::member::MemberId;
-use crate::rule::{Rule, Silence};
+use crate::members::calendar::months_after;
+use crate::members::member::MemberId;
+use crate::members::rule::{Rule, Silence};
 use crate::timestamp::Timestamp;
 
 /// How a ballot ended.

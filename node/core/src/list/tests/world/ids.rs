@@ -1,8 +1,8 @@
 //! Which ids of commands are known, in the simple implementation of "Repeated commands" in the ballot rules.
 
 use super::World;
-use crate::calendar::days_after;
 use crate::list::{BallotId, Command, CommandId};
+use crate::members::calendar::days_after;
 use crate::timestamp::Timestamp;
 
 /// The id of an accepted command.

@@ -10,8 +10,8 @@ use serde::{Deserialize, Serialize};
 use crate::access::AccessedResource;
 use crate::access::certificate::KEY_PREFIX;
 use crate::canonical::Hex32;
+use crate::members::spiffe::{Role, SpiffeId};
 use crate::rpc::{Admits, Rpc};
-use crate::spiffe::{Role, SpiffeId};
 use crate::violation::{Cause, FieldProblem, Violations};
 
 /// The document's name in the access log and in approvals.

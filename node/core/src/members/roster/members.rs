@@ -9,10 +9,10 @@ use super::keyring::{KeyUse, Keyring};
 use super::node_id::node_id;
 use super::people::{Person, PersonName};
 use crate::dsse::PublicKey;
-use crate::genesis::{Genesis, RosterMember};
-use crate::member::MemberId;
-use crate::rule::Rules;
-use crate::spiffe::TrustDomain;
+use crate::members::genesis::{Genesis, RosterMember};
+use crate::members::member::MemberId;
+use crate::members::rule::Rules;
+use crate::members::spiffe::TrustDomain;
 use crate::timestamp::Timestamp;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]

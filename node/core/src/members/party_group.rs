@@ -8,8 +8,8 @@ use serde::Serialize;
 
 pub use self::name::{GroupName, InvalidGroupName, InvalidPartyOrGroup, PartyOrGroup};
 use crate::canonical::Hex32;
-use crate::member::MemberId;
-use crate::roster::{MemberStatus, Roster};
+use crate::members::member::MemberId;
+use crate::members::roster::{MemberStatus, Roster};
 
 /// A group, compared with the current roster.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]

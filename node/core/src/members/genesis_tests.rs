@@ -1,6 +1,6 @@
 use super::*;
 use crate::canonical::Hex32;
-use crate::rule::{Fraction, Rule, Silence};
+use crate::members::rule::{Fraction, Rule, Silence};
 use crate::testing;
 
 #[test]
@@ -239,8 +239,10 @@ fn a_public_address_is_checked_as_in_the_command_that_changes_it() {
         let mut document = testing::document(3);
         document.rules_version = version;
         document.members[1].voting = voting;
-        document.members[1].contact =
-            Some(crate::contact::Contact { web: Some(web.to_owned()), ..crate::contact::Contact::default() });
+        document.members[1].contact = Some(crate::members::contact::Contact {
+            web: Some(web.to_owned()),
+            ..crate::members::contact::Contact::default()
+        });
         Genesis::from_bytes(&canonical::to_vec(&document)).map_err(|violations| violations.to_string())
     };
     assert!(found(2, true, "https://de.example").is_ok());

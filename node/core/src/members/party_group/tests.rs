@@ -1,6 +1,6 @@
 use super::*;
-use crate::genesis::RosterMember;
 use crate::list::Motion;
+use crate::members::genesis::RosterMember;
 use crate::testing::{Federation, History, member, roster_member};
 
 /// FR and DE are active, CA is suspended, AU is expelled, and the OPCW is a recipient.

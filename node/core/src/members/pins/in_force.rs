@@ -4,10 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
-use crate::calendar::days_after;
 use crate::canonical::Hex32;
-use crate::pins::Pins;
-use crate::spiffe::{Role, SpiffeId};
+use crate::members::calendar::days_after;
+use crate::members::pins::Pins;
+use crate::members::spiffe::{Role, SpiffeId};
 use crate::timestamp::Timestamp;
 use crate::violation::Violations;
 

@@ -5,7 +5,7 @@ use std::str::FromStr;
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use crate::member::{InvalidMemberId, MemberId};
+use crate::members::member::{InvalidMemberId, MemberId};
 
 const ALL: &str = "all";
 const NAME_MAX_CHARS: usize = 32;

@@ -6,12 +6,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 
 use crate::canonical::{self, Hex32};
-use crate::contact::Contact;
 use crate::dsse::PublicKey;
 use crate::marking::Tier;
-use crate::member::MemberId;
-use crate::rule::{self, Rules};
-use crate::spiffe::TrustDomain;
+use crate::members::contact::Contact;
+use crate::members::member::MemberId;
+use crate::members::rule::{self, Rules};
+use crate::members::spiffe::TrustDomain;
 use crate::timestamp::Timestamp;
 use crate::violation::{FieldProblem, Violations};
 

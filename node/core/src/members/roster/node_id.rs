@@ -1,7 +1,7 @@
 //! Ids of nodes in consensus. They follow from the member's code and the number of its node (incarnation), so that a node knows its own id
 //! before it has read anything.
 
-use crate::member::MemberId;
+use crate::members::member::MemberId;
 
 /// The highest number of a member's node.
 pub const MAX_INCARNATION: u32 = 4_095;

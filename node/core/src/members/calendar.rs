@@ -5,7 +5,7 @@ use jiff::civil::{Date, Weekday};
 use jiff::tz::TimeZone;
 use jiff::{Span, ToSpan as _};
 
-use crate::rule::DaysOff;
+use crate::members::rule::DaysOff;
 use crate::timestamp::Timestamp;
 
 fn date_of(instant: Timestamp) -> Date {

@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use crate::dsse::{KeyId, PublicKey};
-use crate::genesis::RosterMember;
-use crate::member::MemberId;
+use crate::members::genesis::RosterMember;
+use crate::members::member::MemberId;
 
 /// A key and its owner.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
