@@ -12,7 +12,7 @@ use std::io::{self, Read};
 
 use comity_core::document::Document;
 use comity_core::proposal::{Proposal, PublicPart};
-use comity_core::subject::{Subject, is_rounded};
+use comity_core::subjects::subject::{Subject, is_rounded};
 use comity_core::violation::{FieldProblem, Violations};
 use comity_core::{RecordKind, VersionId, canonical};
 use comity_import::text;

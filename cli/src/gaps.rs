@@ -10,7 +10,7 @@ mod report;
 mod scope;
 
 use clap::{Args, Subcommand, ValueEnum};
-use comity_core::subject::SourceRecord;
+use comity_core::subjects::subject::SourceRecord;
 use comity_offline::failure::Failure;
 
 use self::options::{DismissOptions, DraftOptions, FilterOptions, JudgeOptions};

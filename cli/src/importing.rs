@@ -11,7 +11,7 @@ mod storing;
 use std::path::PathBuf;
 
 use clap::{ArgMatches, Args as _, Command, FromArgMatches, Subcommand};
-use comity_core::subject::{Slug, SourceRecord};
+use comity_core::subjects::subject::{Slug, SourceRecord};
 use comity_import::Format;
 use comity_offline::failure::Failure;
 

@@ -3,7 +3,7 @@
 use comity_client::Node;
 use comity_client::answer::Entry;
 use comity_core::list::EntryId;
-use comity_core::subject::Link;
+use comity_core::subjects::subject::Link;
 use comity_offline::failure::Failure;
 use comity_offline::output::Format;
 use comity_offline::page::Page;

@@ -10,7 +10,7 @@ mod transfer;
 use clap::{Args, Subcommand};
 use comity_client::answer::{Candidate, MatchDecision, MatchedSubject, MixedText, NewMatchDecision};
 use comity_client::{Node, StatusCode};
-use comity_core::subject::SourceRecord;
+use comity_core::subjects::subject::SourceRecord;
 use comity_offline::failure::Failure;
 use comity_offline::page::{Page, table};
 use serde::Serialize;

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use comity_core::subject::SubjectKind;
+use comity_core::subjects::subject::SubjectKind;
 use comity_core::{Violations, counted};
 use comity_import::spreadsheet::{self, Column, ColumnMap, Field, NewDraft, SpreadsheetError};
 use comity_import::text::{self, Encoding};

@@ -17,7 +17,7 @@ use std::path::Path;
 
 use comity_core::designation::{Designation, NO_SANCTION};
 use comity_core::edtf::{DateRange, PartialDate};
-use comity_core::subject::{Identifier, Name, NameKind, NameQuality, Programme, Slug, Subject, SubjectKind};
+use comity_core::subjects::subject::{Identifier, Name, NameKind, NameQuality, Programme, Slug, Subject, SubjectKind};
 
 use self::columns::Columns;
 use self::shared_number::Alone;

@@ -8,7 +8,7 @@ mod id;
 
 use comity_core::designation::Designation;
 use comity_core::edtf::{DateRange, PartialDate};
-use comity_core::subject::{Craft, Identifier, Name, NameKind, NameQuality, Programme, Subject, SubjectKind};
+use comity_core::subjects::subject::{Craft, Identifier, Name, NameKind, NameQuality, Programme, Subject, SubjectKind};
 
 use crate::dates;
 use crate::element::Element;

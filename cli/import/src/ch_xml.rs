@@ -10,7 +10,7 @@ mod tables;
 
 use comity_core::designation::Designation;
 use comity_core::edtf::{DateRange, PartialDate};
-use comity_core::subject::{Subject, SubjectKind};
+use comity_core::subjects::subject::{Subject, SubjectKind};
 use jiff::civil::Date;
 
 use self::tables::Tables;

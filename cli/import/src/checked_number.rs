@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use comity_core::subject::{Identifier, SubjectKind};
+use comity_core::subjects::subject::{Identifier, SubjectKind};
 
 use crate::text::record_number;
 

@@ -4,8 +4,8 @@ use std::borrow::Cow;
 use std::collections::HashMap;
 use std::sync::LazyLock;
 
-use comity_core::subject::country_names::{NAMES, OTHER_NAMES, PEOPLES};
-use comity_core::subject::{CountryCode, country_codes, is_country_code};
+use comity_core::subjects::subject::country_names::{NAMES, OTHER_NAMES, PEOPLES};
+use comity_core::subjects::subject::{CountryCode, country_codes, is_country_code};
 
 /// The country with this name. `None` for `Congo`, which is the name of two.
 pub(crate) fn code(name: &str) -> Option<CountryCode> {

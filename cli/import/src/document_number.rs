@@ -1,6 +1,6 @@
 //! Finds the numbers of passports and identity cards in a text: `Libyan passport number 542858, issued in Tripoli`.
 
-use comity_core::subject::is_rounded;
+use comity_core::subjects::subject::is_rounded;
 
 use crate::run_together;
 

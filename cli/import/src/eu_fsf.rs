@@ -8,7 +8,7 @@ mod details;
 
 use comity_core::designation::Designation;
 use comity_core::edtf::PartialDate;
-use comity_core::subject::{Name, NameKind, NameQuality, Programme, Subject, SubjectKind};
+use comity_core::subjects::subject::{Name, NameKind, NameQuality, Programme, Subject, SubjectKind};
 
 use crate::element::{Element, stated};
 use crate::error::ImportError;

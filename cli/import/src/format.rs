@@ -8,7 +8,7 @@ use std::str::FromStr;
 use comity_core::MemberId;
 use comity_core::designation::Designation;
 use comity_core::edtf::PartialDate;
-use comity_core::subject::Slug;
+use comity_core::subjects::subject::Slug;
 use comity_system::fs;
 
 use crate::error::ImportError;
@@ -69,7 +69,7 @@ impl Format {
         self.0.title
     }
 
-    /// The default list of this format, as a [`SourceRecord`](comity_core::subject::SourceRecord) names it.
+    /// The default list of this format, as a [`SourceRecord`](comity_core::subjects::subject::SourceRecord) names it.
     pub fn list(self) -> &'static str {
         self.0.list
     }

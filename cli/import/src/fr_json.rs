@@ -10,7 +10,7 @@ mod references;
 
 use comity_core::designation::Designation;
 use comity_core::edtf::{DateRange, PartialDate};
-use comity_core::subject::{Address, Contact, Name, NameKind, NameQuality, Subject, SubjectKind};
+use comity_core::subjects::subject::{Address, Contact, Name, NameKind, NameQuality, Subject, SubjectKind};
 
 use crate::element::Element;
 use crate::error::ImportError;

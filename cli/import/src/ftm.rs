@@ -9,7 +9,7 @@ mod referents;
 use comity_core::designation::Designation;
 use comity_core::edtf::{DateRange, PartialDate};
 use comity_core::ftm::{self, Described, Entity, Sanction};
-use comity_core::subject::{Programme, Slug, Subject};
+use comity_core::subjects::subject::{Programme, Slug, Subject};
 use jiff::civil::Date;
 
 use self::index::Index;

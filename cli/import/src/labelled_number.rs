@@ -1,6 +1,6 @@
 //! Registration numbers with labels: `Russia TIN: 5504036333`, `(INN): 7704274402 (Russia)`, `OGRN 1027700092661`.
 
-use comity_core::subject::{CountryCode, Identifier, Slug};
+use comity_core::subjects::subject::{CountryCode, Identifier, Slug};
 
 use crate::element::filled;
 use crate::label::Label;

@@ -1,6 +1,6 @@
 //! Languages by the names and codes that lists give them.
 
-use comity_core::subject::Slug;
+use comity_core::subjects::subject::Slug;
 
 /// The names of languages in lists (English, or the three letters of ISO 639-2), with their BCP 47 codes.
 #[rustfmt::skip]

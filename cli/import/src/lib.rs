@@ -58,7 +58,7 @@ mod xml;
 use std::path::PathBuf;
 
 use comity_core::designation::Designation;
-use comity_core::subject::Slug;
+use comity_core::subjects::subject::Slug;
 
 pub use self::dates::{DayOrder, UnknownDayOrder, typed_date};
 pub use self::error::{EncodingProblem, FormatName, ImportError, OtherFile};

@@ -12,7 +12,7 @@ pub(crate) mod testing;
 use std::ffi::{OsStr, OsString};
 use std::path::Path;
 
-use comity_core::subject::{Address, Programme, Slug, Subject, SubjectKind};
+use comity_core::subjects::subject::{Address, Programme, Slug, Subject, SubjectKind};
 
 pub(crate) use self::document::Document;
 pub(crate) use self::features::period;

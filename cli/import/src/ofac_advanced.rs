@@ -9,7 +9,7 @@ mod words;
 
 use comity_core::designation::Designation;
 use comity_core::edtf::PartialDate;
-use comity_core::subject::{Link, SourceRecord, Subject, SubjectKind};
+use comity_core::subjects::subject::{Link, SourceRecord, Subject, SubjectKind};
 
 use self::references::{PARTS, References};
 use self::words::number;

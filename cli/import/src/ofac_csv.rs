@@ -9,7 +9,7 @@ mod table;
 
 use comity_core::designation::Designation;
 use comity_core::edtf::PartialDate;
-use comity_core::subject::{Address, Craft, NameKind, NameQuality, Slug, SourceRecord, SubjectKind};
+use comity_core::subjects::subject::{Address, Craft, NameKind, NameQuality, Slug, SourceRecord, SubjectKind};
 
 use self::files::Files;
 pub(crate) use self::files::files_at;

@@ -5,7 +5,7 @@ use std::collections::HashSet;
 
 use comity_core::designation::Designation;
 use comity_core::edtf::PartialDate;
-use comity_core::subject::{Address, Link, Name, NameKind, NameQuality, SourceRecord, SubjectKind};
+use comity_core::subjects::subject::{Address, Link, Name, NameKind, NameQuality, SourceRecord, SubjectKind};
 
 use crate::dates;
 use crate::element::Element;

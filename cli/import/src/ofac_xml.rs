@@ -2,7 +2,7 @@
 
 use comity_core::designation::Designation;
 use comity_core::edtf::PartialDate;
-use comity_core::subject::{Address, Craft, NameKind, NameQuality, SubjectKind};
+use comity_core::subjects::subject::{Address, Craft, NameKind, NameQuality, SubjectKind};
 
 use crate::element::Element;
 use crate::error::ImportError;

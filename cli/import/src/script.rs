@@ -1,6 +1,6 @@
 //! Which script a name is written in.
 
-use comity_core::subject::Script;
+use comity_core::subjects::subject::Script;
 use unicode_script::{Script as Written, UnicodeScript as _};
 
 /// The script of most letters of a text (ISO 15924). `None` if it has no letters.

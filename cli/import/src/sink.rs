@@ -9,7 +9,7 @@ use std::path::Path;
 use comity_core::canonical;
 use comity_core::designation::{self, Designation};
 use comity_core::edtf::PartialDate;
-use comity_core::subject::{Slug, Subject};
+use comity_core::subjects::subject::{Slug, Subject};
 
 use crate::error::ImportError;
 use crate::tidy::{add_noted_numbers, mark_false_papers, mark_shared_codes, once, prose, tidy};

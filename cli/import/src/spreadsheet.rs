@@ -11,7 +11,7 @@ use std::collections::HashMap;
 
 use comity_core::marking::Marking;
 use comity_core::proposal::Proposal;
-use comity_core::subject::SubjectKind;
+use comity_core::subjects::subject::SubjectKind;
 
 use self::cells::{Cells, ReadColumn};
 pub use self::cells::{known, subject_kind};

@@ -61,7 +61,14 @@ pub(crate) fn shown<T: ToString>(items: &[T]) -> Vec<String> {
 pub(crate) fn identifiers(designation: &Designation) -> Vec<String> {
     let identifiers = designation.subject.identifiers.iter();
     identifiers
-        .map(|i| format!("{} {} {}", i.kind, i.value, i.country.map_or("-", comity_core::subject::CountryCode::as_str)))
+        .map(|i| {
+            format!(
+                "{} {} {}",
+                i.kind,
+                i.value,
+                i.country.map_or("-", comity_core::subjects::subject::CountryCode::as_str)
+            )
+        })
         .collect()
 }
 

@@ -10,9 +10,9 @@ mod unicode;
 use std::borrow::Cow;
 use std::io::Read as _;
 
-pub(crate) use comity_core::subject::typed_number::whole_number;
-use comity_core::subject::typed_number::{exact_number, is_digits};
-pub use comity_core::subject::typed_number::{number_as_issued, plain_digits};
+pub(crate) use comity_core::subjects::subject::typed_number::whole_number;
+use comity_core::subjects::subject::typed_number::{exact_number, is_digits};
+pub use comity_core::subjects::subject::typed_number::{number_as_issued, plain_digits};
 
 pub(crate) use self::decoding::Decoding;
 pub use self::decoding::NotText;

@@ -13,7 +13,7 @@ use std::collections::HashMap;
 use std::mem;
 
 use comity_core::designation::Designation;
-use comity_core::subject::{
+use comity_core::subjects::subject::{
     Address, Identifier, Name, NameKind, NameQuality, Subject, SubjectKind, is_filler, is_rounded,
 };
 
@@ -257,7 +257,7 @@ fn pieces(text: &str, max_chars: usize) -> Vec<String> {
 
 #[cfg(test)]
 mod tests {
-    use comity_core::subject::SourceRecord;
+    use comity_core::subjects::subject::SourceRecord;
 
     use super::*;
 

@@ -13,7 +13,9 @@ use std::collections::HashSet;
 
 use comity_core::designation::Designation;
 use comity_core::edtf::{DateRange, PartialDate};
-use comity_core::subject::{Address, Name, NameKind, NameQuality, Programme, SourceRecord, Subject, SubjectKind};
+use comity_core::subjects::subject::{
+    Address, Name, NameKind, NameQuality, Programme, SourceRecord, Subject, SubjectKind,
+};
 
 use self::cells::{places, values};
 use crate::dates::DayOrder;
@@ -26,7 +28,7 @@ use crate::table::{Groups, Table};
 use crate::text::{record_number, word};
 use crate::tidy::push_once;
 use crate::{countries, dates, languages, script, uk_reference};
-use comity_core::subject::is_rounded;
+use comity_core::subjects::subject::is_rounded;
 
 pub(crate) const SPEC: Spec = Spec {
     name: "uk-ofsi-csv",

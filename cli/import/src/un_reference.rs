@@ -1,6 +1,6 @@
 //! The UN's reference numbers, as other lists give them: `QDi.004`, `KPI.067`, `QI.A.271.09`.
 
-use comity_core::subject::SourceRecord;
+use comity_core::subjects::subject::SourceRecord;
 
 use crate::source::record_of;
 use crate::un_xml;

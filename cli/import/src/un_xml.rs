@@ -5,7 +5,9 @@
 
 use comity_core::designation::Designation;
 use comity_core::edtf::{DateRange, PartialDate};
-use comity_core::subject::{Address, Identifier, Name, NameKind, NameQuality, Programme, Subject, SubjectKind};
+use comity_core::subjects::subject::{
+    Address, Identifier, Name, NameKind, NameQuality, Programme, Subject, SubjectKind,
+};
 
 use crate::element::Element;
 use crate::error::ImportError;

@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 
 use comity_core::designation::Designation;
 use comity_core::edtf::PartialDate;
-use comity_core::subject::SourceRecord;
+use comity_core::subjects::subject::SourceRecord;
 use jiff::civil::Date;
 
 use self::row::Entry;

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 
 use calamine::{Data, Reader as _, Xlsx, open_workbook};
 use comity_core::designation::Designation;
-use comity_core::subject::NameQuality;
+use comity_core::subjects::subject::NameQuality;
 use comity_import::{Format, Hints, Progress, Tally, read_with};
 use comity_testkit::{Need, list_encoding, need};
 
@@ -87,7 +87,7 @@ fn every_row_of_the_sdn_lists_is_accounted_for() {
         assert_eq!((empty.len(), empty.len() + filled.len()), (without_address, addresses), "{folder}");
         for row in filled {
             let of_subject = &by_id[row[0].as_str()].subject.addresses;
-            let is_row = |address: &&comity_core::subject::Address| {
+            let is_row = |address: &&comity_core::subjects::subject::Address| {
                 address.street.as_deref().unwrap_or_default() == row[2]
                     && address.city.as_deref().unwrap_or_default() == row[3]
             };
@@ -110,7 +110,7 @@ fn every_row_of_the_sdn_lists_is_accounted_for() {
 /// dates.
 fn essence(designation: &Designation) -> BTreeSet<String> {
     let subject = &designation.subject;
-    let is_latin = |name: &&comity_core::subject::Name| name.full.is_ascii();
+    let is_latin = |name: &&comity_core::subjects::subject::Name| name.full.is_ascii();
     let quality = |quality| if quality == NameQuality::Weak { "weak" } else { "strong" };
     let names = subject.names.iter().filter(is_latin);
     let names = names.map(|name| format!("{:?} {} {}", name.kind, quality(name.quality), name.full));
@@ -174,7 +174,7 @@ fn every_row_of_the_screening_list_is_accounted_for() {
         let row = row.unwrap();
         let designation = by_id[row["_id"].as_str()];
         let list = if row["source"].contains("(SDN)") { "us-ofac-sdn" } else { "us-ofac-consolidated" };
-        let refers = |record: &comity_core::subject::SourceRecord| {
+        let refers = |record: &comity_core::subjects::subject::SourceRecord| {
             record.list.as_str() == list && record.id == row["entity_number"]
         };
         assert_eq!(designation.subject.source_records.iter().any(refers), !row["entity_number"].is_empty(), "{row:?}");

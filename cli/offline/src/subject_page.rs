@@ -6,7 +6,7 @@ use comity_core::consolidated_text::ConsolidatedText;
 use comity_core::edtf::DateRange;
 use comity_core::entry_graph::{End, EndStatus, Relation, Tie};
 use comity_core::list::ShownMeasure;
-use comity_core::subject::{Address, Link, NameKind, NameQuality, Slug, Subject};
+use comity_core::subjects::subject::{Address, Link, NameKind, NameQuality, Slug, Subject};
 
 use crate::page::{Page, Style, table};
 
@@ -38,7 +38,7 @@ fn subject_fields(subject: &Subject) -> Vec<(&'static str, Vec<String>)> {
     let texts = |texts: &[String]| texts.to_vec();
     let optional = |text: Option<&String>| text.cloned().into_iter().collect::<Vec<_>>();
     let birth = match subject.kind {
-        comity_core::subject::SubjectKind::Person => "born",
+        comity_core::subjects::subject::SubjectKind::Person => "born",
         _ => "founded",
     };
     let link = |link: &Link| {
@@ -70,7 +70,7 @@ fn subject_fields(subject: &Subject) -> Vec<(&'static str, Vec<String>)> {
     ]
 }
 
-fn name_line(name: &comity_core::subject::Name) -> String {
+fn name_line(name: &comity_core::subjects::subject::Name) -> String {
     let mut details = Vec::new();
     match name.kind {
         NameKind::Primary => {}
@@ -88,7 +88,7 @@ fn name_line(name: &comity_core::subject::Name) -> String {
 
 /// The kind, value and country of each identifier, with the values aligned.
 fn identifier_lines(subject: &Subject) -> Vec<String> {
-    let kind = |i: &comity_core::subject::Identifier| match &i.scheme {
+    let kind = |i: &comity_core::subjects::subject::Identifier| match &i.scheme {
         Some(scheme) => format!("{} {scheme}", i.kind.as_str().replace('_', " ")),
         None => i.kind.as_str().replace('_', " "),
     };

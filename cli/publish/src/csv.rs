@@ -5,7 +5,7 @@ use std::io::{self, Write as _};
 
 use comity_core::Timestamp;
 use comity_core::csv::{guarded, row};
-use comity_core::subject::{CountryCode, NameKind};
+use comity_core::subjects::subject::{CountryCode, NameKind};
 
 use crate::edition::Edition;
 use crate::ftm::{day, second};

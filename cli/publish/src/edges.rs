@@ -6,7 +6,7 @@ use comity_core::csv::{guarded, row};
 use comity_core::document::DocumentVersion;
 use comity_core::entry_graph::{EndStatus, Relation};
 use comity_core::ftm::{self, Entity};
-use comity_core::subject::Link;
+use comity_core::subjects::subject::Link;
 
 use crate::lines::with_spaces;
 use crate::link_history::{Links, Target};

@@ -7,7 +7,7 @@ use comity_core::edtf::PartialDate;
 use comity_core::export::PublicList;
 use comity_core::list::{EntryId, Measure, MeasureStanding};
 use comity_core::proposal::PublicPart;
-use comity_core::subject::Identifier;
+use comity_core::subjects::subject::Identifier;
 use comity_core::{MemberId, Timestamp};
 
 /// A member, its measure, and the date on which the member ended it.

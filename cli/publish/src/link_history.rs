@@ -9,7 +9,7 @@ use comity_core::entry_graph::only_holder;
 use comity_core::export::{PublicEntry, PublicList};
 use comity_core::list::{EntryId, Mergers, PublishedEvent};
 use comity_core::proposal::PublicPart;
-use comity_core::subject::{Link, SourceRecord, SubjectKind};
+use comity_core::subjects::subject::{Link, SourceRecord, SubjectKind};
 use comity_core::{ftm, sha256};
 
 use crate::edition::Edition;

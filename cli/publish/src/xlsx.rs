@@ -5,7 +5,7 @@ use std::io;
 
 use comity_core::export::PublicEntry;
 use comity_core::proposal::SubjectEvent;
-use comity_core::subject::{Name, NameKind, NameQuality};
+use comity_core::subjects::subject::{Name, NameKind, NameQuality};
 use comity_core::{MemberId, Timestamp};
 
 use crate::agreement::not_objecting;
@@ -53,7 +53,7 @@ const SHEETS: &[Sheet] = &[
         name: "Identifiers",
         columns: &[("Entry", 14), ("Kind", 24), ("Number", 40), ("Country", 8), ("Scheme", 20)],
         rows: |standing, _| {
-            let row = |i: &comity_core::subject::Identifier| {
+            let row = |i: &comity_core::subjects::subject::Identifier| {
                 let country = i.country.map(|country| country.as_str().to_owned()).unwrap_or_default();
                 let (kind, scheme) = match standing.edition.marks_as_forged(i) {
                     true => (format!("forged {}", i.kind), String::new()),
@@ -76,7 +76,7 @@ const SHEETS: &[Sheet] = &[
             ("Remark", 40),
         ],
         rows: |standing, _| {
-            let row = |a: &comity_core::subject::Address| {
+            let row = |a: &comity_core::subjects::subject::Address| {
                 let parts =
                     [&a.street, &a.city, &a.region, &a.postal_code].map(|part| part.clone().unwrap_or_default());
                 let country = a.country.map(|country| country.as_str().to_owned()).unwrap_or_default();

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 use std::io::{self, Write};
 
 use comity_core::proposal::SubjectEvent;
-use comity_core::subject::{Address, Name, NameKind, NameQuality, Subject};
+use comity_core::subjects::subject::{Address, Name, NameKind, NameQuality, Subject};
 
 use crate::agreement::not_objecting;
 use crate::edition::Edition;

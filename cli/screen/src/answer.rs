@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use comity_core::Timestamp;
 use comity_core::edtf::DateRange;
-use comity_core::subject::{Slug, Subject};
+use comity_core::subjects::subject::{Slug, Subject};
 use comity_import::Unread;
 use comity_names::{NotChecked, Reason, Verdict};
 use serde::{Serialize, Serializer};

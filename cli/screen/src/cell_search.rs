@@ -3,7 +3,7 @@
 use std::collections::{BTreeSet, HashSet};
 use std::sync::{PoisonError, RwLock};
 
-use comity_core::subject::{CountryCode, SubjectKind};
+use comity_core::subjects::subject::{CountryCode, SubjectKind};
 use comity_names::{Customer, Finding, Hit, Reason, Screener, TEXT_MAX_CHARS};
 
 use crate::cell::{FurtherCell, Reading};

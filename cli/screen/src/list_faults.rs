@@ -2,7 +2,7 @@
 
 use std::str::FromStr;
 
-use comity_core::subject::SourceRecord;
+use comity_core::subjects::subject::SourceRecord;
 use comity_core::{Timestamp, counted};
 use comity_import::PossibleCut;
 use comity_names::list_age::FRESH_DAYS;

@@ -13,7 +13,7 @@ use comity_core::designation::{Designation, LostSource};
 use comity_core::edtf::PartialDate;
 use comity_core::export::{KnownAs, Older, PublicEntry, PublishedStatus, VerifiedList};
 use comity_core::list::MeasureStanding;
-use comity_core::subject::{Slug, SourceRecord, Subject};
+use comity_core::subjects::subject::{Slug, SourceRecord, Subject};
 use comity_core::{MemberId, Timestamp};
 use comity_import::text::{Encoding, UnknownEncoding};
 use comity_import::{Format, Hints, ImportError, PossibleCut, Progress, TakenOut, Tally, UnknownFormat};
@@ -342,7 +342,7 @@ pub(crate) fn digest(text: &impl Serialize) -> Hex32 {
 
 #[cfg(test)]
 mod tests {
-    use comity_core::subject::SubjectKind;
+    use comity_core::subjects::subject::SubjectKind;
     use comity_names::{Customer, DEFAULT_MIN_SCORE};
     use serde_json::json;
 

@@ -5,7 +5,7 @@ use std::convert::Infallible;
 use std::sync::Arc;
 
 use comity_core::Timestamp;
-use comity_core::subject::Subject;
+use comity_core::subjects::subject::Subject;
 use comity_import::ImportError;
 use comity_names::{Customer, Hit, ListedSubject, Namesake, NotChecked, Screener, Verdict};
 use comity_system::parallel::map_in_parallel;

@@ -7,7 +7,7 @@ use std::path::Path;
 
 use comity_core::canonical::Hex32;
 use comity_core::edtf::DateRange;
-use comity_core::subject::{CountryCode, SubjectKind};
+use comity_core::subjects::subject::{CountryCode, SubjectKind};
 use comity_import::{Grid, spreadsheet};
 use comity_names::{Customer, Screener};
 use comity_system::fs::{self, File};

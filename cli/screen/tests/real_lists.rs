@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use comity_core::subject::{NameQuality, SubjectKind};
+use comity_core::subjects::subject::{NameQuality, SubjectKind};
 use comity_core::{Timestamp, csv};
 use comity_import::spreadsheet::ColumnMap;
 use comity_import::{Grid, Hints, Progress};

@@ -2,7 +2,7 @@
 
 use clap::ValueEnum;
 use comity_client::answer::{Approval, ApprovalFilter, ApprovalState};
-use comity_core::subject::SubjectKind;
+use comity_core::subjects::subject::SubjectKind;
 use comity_names::NameSearch;
 use comity_offline::failure::Failure;
 use comity_offline::page::table;

@@ -1,4 +1,4 @@
-use comity_core::subject::Subject;
+use comity_core::subjects::subject::Subject;
 
 use super::*;
 

@@ -2,7 +2,7 @@
 
 use comity_core::edtf::DateRange;
 use comity_core::proposal::Proposal;
-use comity_core::subject::{CountryCode, NameKind, SourceRecord};
+use comity_core::subjects::subject::{CountryCode, NameKind, SourceRecord};
 use comity_import::spreadsheet::known;
 use comity_import::{Unclear, looks_like_date};
 use serde::Deserialize as _;

@@ -6,7 +6,7 @@ use comity_core::MemberId;
 use comity_core::edtf::PartialDate;
 use comity_core::gaps::{GapId, GapKind, GivenParts};
 use comity_core::list::EntryId;
-use comity_core::subject::Slug;
+use comity_core::subjects::subject::Slug;
 
 use crate::marking::MarkingOptions;
 use crate::typed;

@@ -8,7 +8,7 @@ use comity_client::answer::ScopeVersion;
 use comity_client::wire::text_or_empty;
 use comity_core::counted;
 use comity_core::scope::{Concern, Exclude, Include, Preview, Scope};
-use comity_core::subject::SourceRecord;
+use comity_core::subjects::subject::SourceRecord;
 use comity_import::text;
 use comity_offline::failure::Failure;
 use comity_offline::page::table;

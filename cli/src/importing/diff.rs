@@ -4,7 +4,7 @@ use clap::Args;
 use comity_client::Node;
 use comity_client::answer::{ChangedRecord, ListChanges, NamedRecord, Snapshot};
 use comity_core::list::EntryId;
-use comity_core::subject::Slug;
+use comity_core::subjects::subject::Slug;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use comity_offline::page::{Page, Style};

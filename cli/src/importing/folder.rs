@@ -8,7 +8,7 @@ use std::time::{Duration, SystemTime};
 
 use clap::{Args as _, FromArgMatches as _};
 use comity_client::answer::Snapshot;
-use comity_core::subject::Slug;
+use comity_core::subjects::subject::Slug;
 use comity_import::Format;
 use comity_offline::failure::Failure;
 use comity_offline::page::table;

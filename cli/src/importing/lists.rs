@@ -2,7 +2,7 @@
 
 use comity_client::Node;
 use comity_client::answer::Snapshot;
-use comity_core::subject::Slug;
+use comity_core::subjects::subject::Slug;
 use comity_offline::failure::Failure;
 use comity_offline::page::table;
 use serde::Serialize;

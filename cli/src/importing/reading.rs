@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use comity_core::designation::Designation;
-use comity_core::subject::Slug;
+use comity_core::subjects::subject::Slug;
 use comity_import::{Format, Hints, ImportError, Progress, Stopped, Tally};
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;

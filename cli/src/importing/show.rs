@@ -5,7 +5,7 @@ use comity_core::designation::Designation;
 use comity_core::document::Document;
 use comity_core::gaps;
 use comity_core::marking::Marking;
-use comity_core::subject::SourceRecord;
+use comity_core::subjects::subject::SourceRecord;
 use comity_offline::failure::Failure;
 use comity_offline::output::Format;
 use comity_offline::page::Page;

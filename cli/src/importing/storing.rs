@@ -8,7 +8,7 @@ use comity_core::MemberId;
 use comity_core::counted;
 use comity_core::designation::Designation;
 use comity_core::edtf::PartialDate;
-use comity_core::subject::Slug;
+use comity_core::subjects::subject::Slug;
 use comity_import::text::Encoding;
 use comity_import::{DayOrder, Format, Hints, Tally};
 use comity_offline::exit::Exit;

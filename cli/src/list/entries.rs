@@ -4,7 +4,7 @@ use comity_client::Node;
 use comity_client::answer::{Entry, EntryFilter, EntryStatus};
 use comity_client::wire::text_or_empty;
 use comity_core::list::{EntryId, Ground};
-use comity_core::subject::SubjectKind;
+use comity_core::subjects::subject::SubjectKind;
 use comity_core::{MemberId, counted};
 use comity_offline::failure::Failure;
 use comity_offline::member_codes::{in_cell, joined};

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use comity_client::answer::{Candidate, CandidateSupport, MatchPair, MatchPairResult};
 use comity_core::same_subject::DECISION_SET_MAX;
-use comity_core::subject::SourceRecord;
+use comity_core::subjects::subject::SourceRecord;
 use comity_offline::failure::Failure;
 use comity_offline::page::{Style, table};
 use comity_system::file::read_bounded;

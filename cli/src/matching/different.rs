@@ -4,7 +4,7 @@ use comity_client::Node;
 use comity_client::answer::{MatchPair, MatchPairOutcome, MatchPairResult, MixedText};
 use comity_core::document::LinkTarget;
 use comity_core::same_subject::DECISION_SET_MAX;
-use comity_core::subject::SourceRecord;
+use comity_core::subjects::subject::SourceRecord;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use comity_offline::page::table;

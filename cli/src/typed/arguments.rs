@@ -13,7 +13,7 @@ use comity_core::gaps::GapId;
 use comity_core::list::{CommandId, EntryId, Ground, Measure};
 use comity_core::marking::Compartment;
 use comity_core::members::rule::{BallotKind, Rule};
-use comity_core::subject::{CountryCode, InvalidSourceRecord, Slug, SourceRecord};
+use comity_core::subjects::subject::{CountryCode, InvalidSourceRecord, Slug, SourceRecord};
 use comity_core::{MemberId, RecordId, RecordKind, Role, Tier, Timestamp, VersionId};
 use comity_import::{text, typed_date};
 use jiff::civil::Date;

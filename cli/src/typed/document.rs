@@ -4,7 +4,7 @@ use std::borrow::Cow;
 use std::ops::Range;
 
 use comity_core::RecordId;
-use comity_core::subject::CountryCode;
+use comity_core::subjects::subject::CountryCode;
 use comity_import::{text, typed_date};
 use granit_parser::{Event, Parser, ScalarStyle};
 

@@ -8,7 +8,7 @@ use comity_core::entry_graph::{EndStatus, EntryGraph};
 use comity_core::export::{Known, Older, PublicEntry, PublishedStatus, VerifiedList};
 use comity_core::list::{EntryId, Ground};
 use comity_core::members::genesis::Genesis;
-use comity_core::subject::state_name;
+use comity_core::subjects::subject::state_name;
 use comity_core::{MemberId, Timestamp, counted};
 use comity_dossier::{ChangeRow, Cover, Report, Signed, Verdict};
 use comity_publish::Proven;

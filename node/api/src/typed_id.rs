@@ -1,7 +1,7 @@
 //! The access log stays for ever, so of what a caller has typed it gets only ids, and never a name.
 
 use comity_core::list::EntryId;
-use comity_core::subject::SourceRecord;
+use comity_core::subjects::subject::SourceRecord;
 use comity_core::{MemberId, RecordId};
 
 /// Whether a text has the form of the id of a record, an entry, a party, an approval, a ballot or an official record.

@@ -22,7 +22,6 @@ use std::collections::BTreeSet;
 
 use comity_consensus::Consensus;
 use comity_consensus::cosign::{Agreed, Cosigner};
-use comity_core::attack::KnownAttacks;
 use comity_core::canonical::Hex32;
 use comity_core::consolidated_text::{ConsolidatedText, Lineage};
 use comity_core::entry_graph::EntryGraph;
@@ -30,6 +29,7 @@ use comity_core::list::{Entry, EntryId, LaterAnnulment};
 use comity_core::members::genesis::Genesis;
 use comity_core::proposal::PublicPart;
 use comity_core::same_subject::KnownNames;
+use comity_core::subjects::attack::KnownAttacks;
 use comity_core::{KnownSync, MemberId, Timestamp};
 use comity_names::{Found, NameSearch};
 use comity_store::NationalStore;

@@ -41,7 +41,7 @@ use comity_core::edtf::PartialDate;
 use comity_core::gaps::Gap;
 use comity_core::list::EntryId;
 use comity_core::reason::Reason;
-use comity_core::subject::{Slug, SourceRecord, Subject};
+use comity_core::subjects::subject::{Slug, SourceRecord, Subject};
 use comity_core::{FieldProblem, KnownSync, MemberId, SpiffeId, Timestamp, Violations};
 use comity_names::KeptPairs;
 use comity_store::NationalStore;
@@ -148,7 +148,7 @@ struct OwnGaps {
 pub(crate) struct OwnTasks {
     pub(crate) gaps: Vec<Gap>,
     /// The undecided pairs of each entry and a record of this member's own list, the likeliest first.
-    pub(crate) pairs: BTreeMap<EntryId, Vec<[comity_core::subject::SourceRecord; 2]>>,
+    pub(crate) pairs: BTreeMap<EntryId, Vec<[comity_core::subjects::subject::SourceRecord; 2]>>,
 }
 
 /// The parameters of an import.

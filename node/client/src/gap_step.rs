@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use comity_core::MemberId;
 use comity_core::gaps::{GapKind, MissingDetail, Remedy};
 use comity_core::list::EntryId;
-use comity_core::subject::SourceRecord;
+use comity_core::subjects::subject::SourceRecord;
 
 use crate::answer::{Candidate, Gap, Snapshot};
 use crate::connection::Node;

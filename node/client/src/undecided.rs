@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use comity_core::gaps::GapKind;
-use comity_core::subject::SourceRecord;
+use comity_core::subjects::subject::SourceRecord;
 
 use crate::answer::{Candidate, Gap};
 use crate::connection::Node;

@@ -5,7 +5,7 @@ use comity_core::entry_graph::{Period, Relation};
 use comity_core::proposal::{
     IncidentMention, MeasureSought, Proposal, ProposalRead, PublicPart, Source, SubjectEvent, Translation,
 };
-use comity_core::subject::{
+use comity_core::subjects::subject::{
     Identifier, Link, Name, NameKind, NameQuality, SourceRecord, Subject, SubjectKind, gender_code,
 };
 use comity_core::word_runs::WordRuns;
@@ -242,7 +242,7 @@ pub(crate) fn subject_facts(language: Language, subject: &Subject) -> Vec<Fact> 
             .unwrap_or_default();
         Cell::from(fill(words.labelled, &[&relation, &link.name])).note(record)
     };
-    let address = |address: &comity_core::subject::Address| {
+    let address = |address: &comity_core::subjects::subject::Address| {
         Cell::from(language.address(address)).note(address.remark.clone().unwrap_or_default())
     };
     let facts = [
@@ -321,7 +321,7 @@ pub(crate) fn translation_label(language: Language, translation: &Translation, i
 #[cfg(test)]
 mod tests {
     use comity_core::edtf::DateRange;
-    use comity_core::subject::NameKind;
+    use comity_core::subjects::subject::NameKind;
 
     use super::*;
 

@@ -6,7 +6,7 @@ use comity_client::answer::{Entry, EntryFilter};
 use comity_core::entry_graph::{End, EndStatus};
 use comity_core::list::EntryId;
 use comity_core::reason::Reason;
-use comity_core::subject::Subject;
+use comity_core::subjects::subject::Subject;
 use futures::future::try_join_all;
 
 use crate::problem::Problem;

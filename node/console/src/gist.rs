@@ -1,6 +1,6 @@
 //! Who a text is about and why, in a few lines.
 
-use comity_core::subject::{Subject, SubjectKind};
+use comity_core::subjects::subject::{Subject, SubjectKind};
 
 use crate::language::{Language, capitalised};
 use crate::texts::{fill, texts};

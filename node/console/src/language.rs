@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::sync::LazyLock;
 
 use comity_core::members::party_group::GroupName;
-use comity_core::subject::{Address, CountryCode};
+use comity_core::subjects::subject::{Address, CountryCode};
 use comity_core::{Role, SpiffeId};
 use jiff::Timestamp;
 use jiff::civil::Date;

@@ -2,7 +2,7 @@
 
 use comity_client::answer::Entry;
 use comity_core::entry_graph::{End, EndStatus, Relation};
-use comity_core::subject::Link;
+use comity_core::subjects::subject::Link;
 
 use crate::case::{Case, dated};
 use crate::language::Language;

@@ -6,7 +6,7 @@ use comity_client::answer::{Entry, ImportedRecord};
 use comity_core::designation::Designation;
 use comity_core::edtf::DateRange;
 use comity_core::list::Motion;
-use comity_core::subject::SourceRecord;
+use comity_core::subjects::subject::SourceRecord;
 use comity_core::word_runs::between_spaces;
 
 use crate::case::{self, Case, source_record, subject_facts};

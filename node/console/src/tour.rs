@@ -5,7 +5,8 @@ use std::sync::Arc;
 use askama::Template;
 use axum::extract::{Extension, State};
 use axum::response::{IntoResponse as _, Redirect, Response};
-use comity_core::{Role, attack};
+use comity_core::Role;
+use comity_core::subjects::attack;
 
 use crate::frame::{Frame, TOUR};
 use crate::guard::CheckedRequest;

@@ -1,6 +1,6 @@
 //! How the public is told of an official record: by its authority, and by a number only if that authority gave it.
 
-use crate::subject::SourceRecord;
+use crate::subjects::subject::SourceRecord;
 
 /// The longest id of an unknown list that is taken for a number.
 const NUMBER_MAX_BYTES: usize = 20;

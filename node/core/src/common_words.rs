@@ -77,7 +77,7 @@ fn is_accent(c: char) -> bool {
 mod tests {
     use crate::marking::{Marking, Tier};
     use crate::proposal::Source;
-    use crate::subject::{Subject, SubjectKind};
+    use crate::subjects::subject::{Subject, SubjectKind};
 
     use super::*;
 

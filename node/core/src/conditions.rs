@@ -5,7 +5,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::approval::CautionCode;
-use crate::subject::check_text;
+use crate::subjects::subject::check_text;
 use crate::{FieldProblem, Marking, RecordId, Violations};
 
 /// All conditions that one evidence reference ever had, numbered from 1.

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use crate::list::EntryId;
 use crate::marking::Marking;
 use crate::record::RecordId;
-use crate::subject::check_prose;
+use crate::subjects::subject::check_prose;
 use crate::timestamp::Timestamp;
 use crate::violation::{FieldProblem, Violations};
 

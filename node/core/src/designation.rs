@@ -10,7 +10,7 @@ pub use self::list_traits::{marks_weak_aliases, may_have_added_columns};
 pub use self::shrinking::{LostSource, Unread, has_shrunk};
 use crate::edtf::PartialDate;
 use crate::list::Measure;
-use crate::subject::{Slug, SourceRecord, Subject, check_prose, check_text};
+use crate::subjects::subject::{Slug, SourceRecord, Subject, check_prose, check_text};
 use crate::violation::{FieldProblem, Violations};
 use crate::{Timestamp, canonical};
 

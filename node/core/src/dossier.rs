@@ -12,7 +12,7 @@ pub use self::differences::{Difference, Differences};
 use crate::clearance::Clearance;
 use crate::document::IntendedUse;
 use crate::list::{EntryId, Ground, PublishedEvent};
-use crate::subject::{Subject, check_text};
+use crate::subjects::subject::{Subject, check_text};
 use crate::{RecordId, Timestamp, VersionId, Violations};
 
 /// In a leaf of the access log, `because` has the authority after this.

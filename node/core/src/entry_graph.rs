@@ -17,7 +17,7 @@ use self::tie::StatedTies;
 pub use self::tie::{End, EndStatus, Tie};
 use crate::export::{PublicEntry, PublicList, PublishedStatus};
 use crate::list::{EntryId, Mergers};
-use crate::subject::{Link, Slug, SourceRecord, Subject};
+use crate::subjects::subject::{Link, Slug, SourceRecord, Subject};
 use crate::violation::{FieldProblem, Violations};
 
 /// All entries, with their links resolved.

@@ -167,8 +167,8 @@ fn read_names(text: &str) {
     reads_back::<crate::members::roster::PersonName>(text);
     reads_back::<crate::members::rule::BallotKind>(text);
     reads_back::<Hex32>(text);
-    reads_back::<crate::subject::Script>(text);
-    reads_back::<crate::subject::Slug>(text);
+    reads_back::<crate::subjects::subject::Script>(text);
+    reads_back::<crate::subjects::subject::Slug>(text);
 }
 
 #[test]

@@ -11,7 +11,6 @@ pub mod annulment;
 pub mod anomaly;
 pub mod approval;
 mod approval_kind;
-pub mod attack;
 pub mod bag;
 pub mod canonical;
 pub mod checkpoint;
@@ -69,7 +68,7 @@ pub mod sentences;
 pub mod share_row;
 pub mod share_terms;
 pub mod shown_text;
-pub mod subject;
+pub mod subjects;
 pub mod tabled_together;
 pub mod task;
 #[cfg(any(test, feature = "testing"))]

@@ -17,7 +17,7 @@ use crate::document_version::DocumentVersion;
 use crate::edtf::DateRange;
 use crate::list::command::measure::Measure;
 use crate::marking::Marking;
-use crate::subject::{CountryCode, Slug, Subject, check_prose, check_text};
+use crate::subjects::subject::{CountryCode, Slug, Subject, check_prose, check_text};
 use crate::violation::{Cause, FieldProblem, Violations};
 
 /// A complete proposal. When it is tabled, all members see its public part. Only those who may read the record see `assessment`, and only

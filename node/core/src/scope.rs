@@ -15,7 +15,7 @@ pub use self::rules::{Concern, Exclude, Include};
 use crate::canonical;
 use crate::phrases::Phrase;
 use crate::same_subject::{Group, Groups, Profile};
-use crate::subject::{Programme, Subject, check_prose, check_text};
+use crate::subjects::subject::{Programme, Subject, check_prose, check_text};
 use crate::violation::{FieldProblem, Violations};
 
 /// A subject is in scope if one of its records is included and none is excluded.

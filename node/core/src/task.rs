@@ -15,7 +15,7 @@ use crate::list::{BallotId, EntryId, Measure, Motion};
 use crate::members::party_group::GroupName;
 use crate::no_access::NoAccess;
 use crate::quarter::Quarter;
-use crate::subject::{Slug, SourceRecord};
+use crate::subjects::subject::{Slug, SourceRecord};
 use crate::{MemberId, RecordId, SpiffeId, Timestamp};
 
 crate::code::codes! {

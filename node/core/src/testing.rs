@@ -204,7 +204,7 @@ pub fn roster_member(n: usize, member: MemberId) -> RosterMember {
 /// The first `count` members: FR, DE, CA, AU, then other countries by code.
 pub fn members(count: usize) -> Vec<MemberId> {
     const FIRST: [&str; 4] = ["FR", "DE", "CA", "AU"];
-    let others = crate::subject::country_codes().filter(|code| !FIRST.contains(code));
+    let others = crate::subjects::subject::country_codes().filter(|code| !FIRST.contains(code));
     FIRST.into_iter().chain(others).take(count).map(member).collect()
 }
 

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::dsse::KeyId;
 use crate::members::member::MemberId;
 use crate::members::party_group::GroupName;
-use crate::subject::Slug;
+use crate::subjects::subject::Slug;
 use crate::timestamp::Timestamp;
 
 /// How many days before an expiry the first and the second warning are given.

@@ -10,7 +10,7 @@ use comity_core::list::Measure;
 use comity_core::marking::Handling;
 use comity_core::members::contact::Contact;
 use comity_core::proposal::{Involvement, PublicPart, Reliability, SubjectEvent};
-use comity_core::subject::{Identifier, Name, NameKind, NameQuality, SourceRecord, Subject, state_name};
+use comity_core::subjects::subject::{Identifier, Name, NameKind, NameQuality, SourceRecord, Subject, state_name};
 use comity_core::{MemberId, Timestamp};
 use serde_json::{Value, json};
 

@@ -9,7 +9,7 @@ use comity_core::list::{Authority, EntryId, Mergers, Publication, PublishedEvent
 use comity_core::members::contact::Contact;
 use comity_core::members::genesis::Genesis;
 use comity_core::proposal::PublicPart;
-use comity_core::subject::Link;
+use comity_core::subjects::subject::Link;
 use comity_core::{MemberId, Timestamp, canonical};
 
 #[derive(Debug, Clone)]

@@ -1,6 +1,6 @@
 //! Finds the codes in a text that may be identifiers: `PAY THRU KLMRSYDA`, `IMO 9074729`.
 
-use comity_core::subject::typed_number::is_digits;
+use comity_core::subjects::subject::typed_number::is_digits;
 
 use crate::number;
 

@@ -2,7 +2,7 @@
 
 use comity_core::Timestamp;
 use comity_core::edtf::DateRange;
-use comity_core::subject::{CountryCode, SubjectKind};
+use comity_core::subjects::subject::{CountryCode, SubjectKind};
 
 /// Whom to look for. Only the name is needed.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

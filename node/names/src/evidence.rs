@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use comity_core::edtf::DateRange;
-use comity_core::subject::{Identifier, NameQuality, Subject, SubjectKind};
+use comity_core::subjects::subject::{Identifier, NameQuality, Subject, SubjectKind};
 
 use crate::birth::{self, Agreement};
 use crate::comparison::SCORE_AT_ALLOWANCE;

@@ -1,6 +1,6 @@
 //! Finds each of the names that a list gives in one field: `Bank of Tarvia/Banque de Tarvie`, `Zavod ZAZ (ZAZ Plant)`.
 
-use comity_core::subject::CountryCode;
+use comity_core::subjects::subject::CountryCode;
 
 use crate::dictionary;
 use crate::letters::{Script, tokens};

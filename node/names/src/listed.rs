@@ -8,7 +8,7 @@ use std::sync::{Arc, OnceLock};
 
 use comity_core::designation::Designation;
 use comity_core::edtf::PartialDate;
-use comity_core::subject::{Identifier, NameKind, Subject, SubjectKind};
+use comity_core::subjects::subject::{Identifier, NameKind, Subject, SubjectKind};
 use rustc_hash::FxBuildHasher;
 
 use crate::further_names::{enumerated_names, further_names, is_ordinary_phrase};

@@ -3,7 +3,7 @@
 use std::ops::RangeInclusive;
 
 use comity_core::edtf::DateRange;
-use comity_core::subject::Subject;
+use comity_core::subjects::subject::Subject;
 
 /// What the label of a note has if the note is about a date of birth, without its spaces and signs. A reader notes
 /// what it has not understood under the name of the list's own field.
@@ -120,7 +120,7 @@ fn years_of_birth(text: &str) -> Vec<RangeInclusive<i16>> {
 
 #[cfg(test)]
 mod tests {
-    use comity_core::subject::SubjectKind;
+    use comity_core::subjects::subject::SubjectKind;
 
     use super::*;
 

@@ -2,7 +2,7 @@
 
 use std::sync::{Arc, LazyLock};
 
-use comity_core::subject::SubjectKind;
+use comity_core::subjects::subject::SubjectKind;
 use rustc_hash::FxHashSet;
 use smallvec::SmallVec;
 

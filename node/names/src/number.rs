@@ -2,8 +2,8 @@
 
 use std::borrow::Cow;
 
-use comity_core::subject::typed_number::{is_digits, number_as_issued};
-use comity_core::subject::{Identifier, Subject, SubjectKind, is_country_code, is_filler, is_rounded};
+use comity_core::subjects::subject::typed_number::{is_digits, number_as_issued};
+use comity_core::subjects::subject::{Identifier, Subject, SubjectKind, is_country_code, is_filler, is_rounded};
 
 use crate::letters::as_latin;
 

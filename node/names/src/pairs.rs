@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use comity_core::same_subject::{Candidate, Candidates, Group, Groups, NamePair, Profile, SimilarNames};
-use comity_core::subject::SubjectKind;
+use comity_core::subjects::subject::SubjectKind;
 
 use crate::comparison::{Comparison, SCORE_AT_ALLOWANCE};
 use crate::further_names::abbreviates;

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use comity_core::subject::{self, Subject};
+use comity_core::subjects::subject::{self, Subject};
 
 use crate::comparison::chance::Setting;
 use crate::comparison::{Comparison, SCORE_AT_ALLOWANCE};

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::subject::{self, SubjectKind};
+use comity_core::subjects::subject::{self, SubjectKind};
 
 use crate::index::Common;
 use crate::letters::tokens;

@@ -3,7 +3,7 @@
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 use comity_core::edtf::DateRange;
-use comity_core::subject::{CountryCode, Slug, SubjectKind};
+use comity_core::subjects::subject::{CountryCode, Slug, SubjectKind};
 use serde::{Deserialize, Serialize};
 
 /// The result for one customer.

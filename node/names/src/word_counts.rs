@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::subject::Subject;
+use comity_core::subjects::subject::Subject;
 
 use crate::letters::{Script, tokens};
 use crate::rarity::ALL;

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 
 use comity_core::Timestamp;
 use comity_core::designation::Designation;
-use comity_core::subject::{Slug, SourceRecord};
+use comity_core::subjects::subject::{Slug, SourceRecord};
 
 pub use import::Import;
 pub use types::{Change, ImportError, Imported, LastImport, ListSettings, NewSnapshot, Snapshot, Version};

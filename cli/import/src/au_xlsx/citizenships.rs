@@ -1,6 +1,6 @@
 //! Citizenships as Australia writes them: names of countries and adjectives, several in one cell.
 
-use comity_core::subject::CountryCode;
+use comity_core::subjects::subject::CountryCode;
 
 use super::places;
 use crate::countries::of_people;

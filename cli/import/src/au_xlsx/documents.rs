@@ -1,7 +1,7 @@
 //! Finds the numbers of passports and ships in the additional information: `Tunisian passport number G737411`. The text is kept. Only
 //! numbers that are certain are extracted, so that they can be compared.
 
-use comity_core::subject::{CountryCode, Identifier, Subject};
+use comity_core::subjects::subject::{CountryCode, Identifier, Subject};
 
 use crate::countries::of_people;
 

@@ -1,6 +1,6 @@
 //! Splits cells with several values, and reads addresses.
 
-use comity_core::subject::{Address, CountryCode};
+use comity_core::subjects::subject::{Address, CountryCode};
 
 use crate::countries::{code, of_people};
 use crate::element::filled;

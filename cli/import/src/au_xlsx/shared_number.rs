@@ -4,7 +4,7 @@
 
 use comity_core::designation::Designation;
 use comity_core::same_subject::Profile;
-use comity_core::subject::SubjectKind;
+use comity_core::subjects::subject::SubjectKind;
 
 use crate::workbook::Row;
 

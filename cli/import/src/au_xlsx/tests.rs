@@ -1,7 +1,7 @@
 //! Tests the special cases of Australia's list on invented records.
 
 use comity_core::designation::{Designation, NO_SANCTION};
-use comity_core::subject::{NameKind, NameQuality};
+use comity_core::subjects::subject::{NameKind, NameQuality};
 
 use crate::testing::{identifiers, import, shown};
 use crate::{Tally, workbook};

@@ -1,6 +1,6 @@
 //! Aliases in one text: `Anna Orlova, Russian: Анна Орлова or Анна Орло; Annie`.
 
-use comity_core::subject::{Name, NameKind, NameQuality, Slug};
+use comity_core::subjects::subject::{Name, NameKind, NameQuality, Slug};
 
 use crate::element::filled;
 use crate::{languages, script};

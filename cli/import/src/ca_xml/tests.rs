@@ -1,4 +1,4 @@
-use comity_core::subject::SubjectKind;
+use comity_core::subjects::subject::SubjectKind;
 
 use crate::testing::{identifiers, import, import_one, names, refuses_what_is_no_xml_list, shown};
 

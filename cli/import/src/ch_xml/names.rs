@@ -1,6 +1,6 @@
 //! Names in parts, each with its spellings in other scripts and languages.
 
-use comity_core::subject::{Name, NameKind, NameQuality, Slug, Subject};
+use comity_core::subjects::subject::{Name, NameKind, NameQuality, Slug, Subject};
 
 use crate::element::Element;
 use crate::tidy::push_once;

@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use comity_core::subject::{CountryCode, Programme};
+use comity_core::subjects::subject::{CountryCode, Programme};
 
 use super::names;
 use crate::countries;

@@ -1,6 +1,6 @@
 //! The kind and quality of an alias, which only its comment says.
 
-use comity_core::subject::{NameKind, NameQuality};
+use comity_core::subjects::subject::{NameKind, NameQuality};
 
 use crate::element::filled;
 use crate::label::Label;

@@ -1,6 +1,6 @@
 //! Numbers of documents and registers. Outside the fields for passports and ships, only the comment says what a number is.
 
-use comity_core::subject::{Identifier, Subject, SubjectKind};
+use comity_core::subjects::subject::{Identifier, Subject, SubjectKind};
 
 use crate::element::Element;
 use crate::label::Label;

@@ -1,6 +1,6 @@
 //! Countries by their French names.
 
-use comity_core::subject::CountryCode;
+use comity_core::subjects::subject::CountryCode;
 
 #[rustfmt::skip]
 const NAMES: &[(&str, &str)] = &[

@@ -1,6 +1,6 @@
 //! References to the lists of the EU and the UN. Their fields sometimes have a sentence instead.
 
-use comity_core::subject::SourceRecord;
+use comity_core::subjects::subject::SourceRecord;
 
 use crate::element::filled;
 use crate::source::record_of;

@@ -1,7 +1,7 @@
 //! Tests the published layout on invented records.
 
 use comity_core::designation::Designation;
-use comity_core::subject::NameKind;
+use comity_core::subjects::subject::NameKind;
 use serde_json::{Value, json};
 
 use crate::Tally;

@@ -1,7 +1,7 @@
 //! The records of official lists that OpenSanctions names in its ids: `ofac-9352`, `gb-fcdo-syr0027`.
 
 use comity_core::ftm::Entity;
-use comity_core::subject::SourceRecord;
+use comity_core::subjects::subject::SourceRecord;
 
 use crate::source::record_of;
 use crate::{au_reference, ch_xml, eu_fsf, fr_json, ofac, uk_reference, us_csl};

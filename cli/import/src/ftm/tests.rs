@@ -101,7 +101,7 @@ fn only_a_legal_entity_may_be_a_person() {
         let mut entity = person("e", "Tolan Verikadze", true);
         entity["schema"] = json!(schema);
         let subject = list(&[entity]).unwrap().0.remove(0).subject;
-        assert_eq!(subject.kind, comity_core::subject::SubjectKind::Organization);
+        assert_eq!(subject.kind, comity_core::subjects::subject::SubjectKind::Organization);
         assert_eq!(subject.notes.iter().any(|note| note == Designation::KIND_NOT_SAID), may_be_person);
     }
 }
@@ -248,7 +248,7 @@ fn referents_name_official_records_and_former_ids() {
 
 #[test]
 fn each_end_of_a_published_edge_gets_the_relation_in_its_own_direction() {
-    let kind = comity_core::subject::SubjectKind::Person;
+    let kind = comity_core::subjects::subject::SubjectKind::Person;
     for relations in [
         ["front_for", "has_front"],
         ["commanded_by", "commands"],

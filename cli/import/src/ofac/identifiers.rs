@@ -1,6 +1,6 @@
 //! Identifiers and contacts in OFAC's remarks: `Passport N0001 (Syria) expires 12 May 2019`, `Phone Number 0113…`.
 
-use comity_core::subject::{Contact, CountryCode, FALSE_SCHEME, Identifier, Slug, SubjectKind};
+use comity_core::subjects::subject::{Contact, CountryCode, FALSE_SCHEME, Identifier, Slug, SubjectKind};
 
 use crate::countries;
 use crate::tidy::calls_false;

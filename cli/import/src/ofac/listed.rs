@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 use std::hash::{BuildHasher as _, RandomState};
 
-use comity_core::subject::{Link, Slug, SourceRecord};
+use comity_core::subjects::subject::{Link, Slug, SourceRecord};
 
 use super::statements::Linked;
 

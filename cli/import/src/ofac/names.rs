@@ -1,6 +1,6 @@
 //! Names as OFAC writes them.
 
-use comity_core::subject::{Name, NameKind, NameQuality};
+use comity_core::subjects::subject::{Name, NameKind, NameQuality};
 
 use crate::script;
 

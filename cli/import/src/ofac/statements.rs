@@ -1,7 +1,7 @@
 //! Statements about a subject. OFAC's CSV joins them with `; ` in one line of remarks. Its XML has the same words in
 //! separate elements.
 
-use comity_core::subject::{Link, Name, NameKind, NameQuality, Subject, SubjectKind};
+use comity_core::subjects::subject::{Link, Name, NameKind, NameQuality, Subject, SubjectKind};
 
 use super::{identifiers, names};
 use crate::text::hyphened;

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use comity_core::designation::Designation;
-use comity_core::subject::Subject;
+use comity_core::subjects::subject::Subject;
 
 use crate::{Format, ImportError, Progress, Tally, read};
 

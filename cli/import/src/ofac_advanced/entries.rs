@@ -2,7 +2,7 @@
 
 use comity_core::designation::Designation;
 use comity_core::edtf::PartialDate;
-use comity_core::subject::{Programme, Slug};
+use comity_core::subjects::subject::{Programme, Slug};
 
 use super::dates::point;
 use super::words::{Words, number};

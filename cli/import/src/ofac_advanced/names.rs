@@ -1,6 +1,6 @@
 //! Names. A number gives the type of each part.
 
-use comity_core::subject::{Name, NameKind, NameQuality};
+use comity_core::subjects::subject::{Name, NameKind, NameQuality};
 
 use super::words::{Words, number};
 use crate::element::{Element, filled};

@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use comity_core::subject::{Address, Name, NameKind, Slug, SubjectKind};
+use comity_core::subjects::subject::{Address, Name, NameKind, Slug, SubjectKind};
 
 use super::dates::period;
 use super::entries::Entry;

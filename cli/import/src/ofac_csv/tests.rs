@@ -1,6 +1,6 @@
 use std::path::PathBuf;
 
-use comity_core::subject::Subject;
+use comity_core::subjects::subject::Subject;
 use comity_testkit::{Need, need};
 use tempfile::TempDir;
 
@@ -21,7 +21,7 @@ fn names(subject: &Subject) -> Vec<(&str, NameKind, NameQuality)> {
 }
 
 fn identifiers(subject: &Subject) -> Vec<String> {
-    let one = |i: &comity_core::subject::Identifier| {
+    let one = |i: &comity_core::subjects::subject::Identifier| {
         let country = i.country.map_or("--", |c| c.as_str());
         format!("{} {} {country}", i.kind, i.value)
     };

@@ -1,4 +1,4 @@
-use comity_core::subject::{NameKind, NameQuality, Subject};
+use comity_core::subjects::subject::{NameKind, NameQuality, Subject};
 
 use super::*;
 use crate::ofac::testing::{comparable_parts, csv_subject, read_bytes, refusal};

@@ -3,7 +3,7 @@
 use comity_core::edtf::DateRange;
 use comity_core::list::Measure;
 use comity_core::proposal::{Involvement, MeasureSought};
-use comity_core::subject::{CountryCode, Identifier, Slug, SubjectKind, is_rounded};
+use comity_core::subjects::subject::{CountryCode, Identifier, Slug, SubjectKind, is_rounded};
 
 use super::field::{ColumnField as _, Field};
 use super::map::Column;

@@ -2,7 +2,7 @@
 
 use comity_core::gaps::{common_grounds, with_statement};
 use comity_core::proposal::Proposal;
-use comity_core::subject::{Address, Identifier, Name, NameKind};
+use comity_core::subjects::subject::{Address, Identifier, Name, NameKind};
 
 use super::field::Field;
 use super::row::IDENTIFIERS;

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use comity_core::marking::Marking;
 use comity_core::proposal::{Proposal, PublicPart, Source};
-use comity_core::subject::{Address, Name, NameKind, NameQuality, Subject, SubjectKind};
+use comity_core::subjects::subject::{Address, Name, NameKind, NameQuality, Subject, SubjectKind};
 use comity_core::{canonical, sha256};
 
 use super::cells::Cells;

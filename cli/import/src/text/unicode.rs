@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use comity_core::subject::typed_number::plain_digits;
+use comity_core::subjects::subject::typed_number::plain_digits;
 use unicode_normalization::{IsNormalized, UnicodeNormalization as _, is_nfc_quick};
 use unicode_script::{Script, UnicodeScript as _};
 

@@ -2,7 +2,7 @@
 //! person.
 
 use comity_core::designation::Designation;
-use comity_core::subject::{FALSE_SCHEME, Identifier, SubjectKind};
+use comity_core::subjects::subject::{FALSE_SCHEME, Identifier, SubjectKind};
 
 use super::mention::Mention;
 use crate::document_number;
@@ -131,7 +131,7 @@ fn begins_with_false(mut after: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use comity_core::subject::{SourceRecord, Subject};
+    use comity_core::subjects::subject::{SourceRecord, Subject};
 
     use super::*;
 

@@ -1,6 +1,6 @@
 //! Each format has its own way to write the same thing. These tests change one value in the sample of a format.
 
-use comity_core::subject::Subject;
+use comity_core::subjects::subject::Subject;
 
 use crate::testing::{identifiers, import, import_one, shown};
 

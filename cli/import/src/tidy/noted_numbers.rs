@@ -7,7 +7,7 @@ use std::ops::Range;
 
 use comity_core::designation::Designation;
 use comity_core::edtf::PartialDate;
-use comity_core::subject::{CountryCode, Identifier, NOTED_SCHEME, Subject, is_filler, is_rounded};
+use comity_core::subjects::subject::{CountryCode, Identifier, NOTED_SCHEME, Subject, is_filler, is_rounded};
 
 use crate::label::Label;
 use crate::{checked_number, countries};

@@ -1,7 +1,7 @@
 //! Codes that many firms have in common: those of a tax office, a municipality, an industry or a bank. Lists give them as tax or
 //! registration numbers, which would say that only one firm has them.
 
-use comity_core::subject::{Identifier, Subject, SubjectKind};
+use comity_core::subjects::subject::{Identifier, Subject, SubjectKind};
 
 use super::mention::Mention;
 use crate::label::Label;

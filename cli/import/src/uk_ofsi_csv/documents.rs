@@ -1,7 +1,7 @@
 //! Passports and national identity numbers. In the layout of 2018 number and details are one text, `D 000763 (Afghan). Issued on 9 Jan
 //! 1997`; in that of 2022 they are two columns whose values have the same numbers.
 
-use comity_core::subject::{Identifier, Slug, Subject};
+use comity_core::subjects::subject::{Identifier, Slug, Subject};
 
 use super::cells::places;
 use crate::element::Element;
@@ -47,7 +47,7 @@ fn kind_in_later_part(text: &str, number: &str) -> Option<Slug> {
 
 #[cfg(test)]
 mod tests {
-    use comity_core::subject::SubjectKind;
+    use comity_core::subjects::subject::SubjectKind;
 
     use super::*;
 

@@ -1,6 +1,6 @@
 //! `Other Information`: plain remarks, and since 2022 labelled ones, `(UK Sanctions List Ref):SYR0306. (Gender):Male`.
 
-use comity_core::subject::{Contact, Slug, SourceRecord, Subject};
+use comity_core::subjects::subject::{Contact, Slug, SourceRecord, Subject};
 
 use crate::element::filled;
 use crate::source::record_of;

@@ -1,4 +1,4 @@
-use comity_core::subject::{CountryCode, SubjectKind};
+use comity_core::subjects::subject::{CountryCode, SubjectKind};
 use proptest::prelude::*;
 
 use crate::testing::{identifiers, import, import_one, names, records, shown};
@@ -112,7 +112,7 @@ fn addresses_regimes_and_days_are_merged_from_all_rows() {
     };
     let rows = [row("Homs", "Syria", "Syria", "02/02/2012"), row("Mosul", "Iraq (previous)", "Iraq", "01/02/2011")];
     let designation = import_one(FORMAT, list(COLUMNS_2018, &[&rows[0], &rows[1], &rows[1]]));
-    let shown = |address: &comity_core::subject::Address| {
+    let shown = |address: &comity_core::subjects::subject::Address| {
         let parts = [&address.street, &address.city, &address.postal_code, &address.remark];
         let parts: Vec<&str> = parts.into_iter().flatten().map(String::as_str).collect();
         format!("{} {}", parts.join("|"), address.country.map_or("-", CountryCode::as_str))

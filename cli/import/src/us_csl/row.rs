@@ -2,7 +2,7 @@
 
 use comity_core::designation::Designation;
 use comity_core::edtf::{DateRange, PartialDate};
-use comity_core::subject::{Address, Craft, NameKind, NameQuality, Programme, SourceRecord, SubjectKind};
+use comity_core::subjects::subject::{Address, Craft, NameKind, NameQuality, Programme, SourceRecord, SubjectKind};
 use jiff::civil::Date;
 
 use crate::element::Element;

@@ -1,9 +1,9 @@
 //! The part of an attack's page that says who had which role, and who was in command.
 
-use comity_core::attack::{ChainOfCommand, ChainRow};
 use comity_core::entry_graph::{End, Held, Tie};
 use comity_core::list::EntryId;
 use comity_core::proposal::IncidentMention;
+use comity_core::subjects::attack::{ChainOfCommand, ChainRow};
 
 use super::facts::{Fact, Facts, Value};
 use super::frame::Link;

@@ -4,7 +4,7 @@ use askama::Template;
 use comity_core::consolidated_text::{Detail, MergedDetail};
 use comity_core::edtf::DateRange;
 use comity_core::export::PublicEntry;
-use comity_core::subject::{Name, NameKind, NameQuality, Subject, SubjectKind};
+use comity_core::subjects::subject::{Name, NameKind, NameQuality, Subject, SubjectKind};
 use unicode_script::{Script, UnicodeScript as _};
 
 use super::contact::{Addressee, addressees};
@@ -218,7 +218,7 @@ fn dates(dates: &[DateRange], language: Language) -> impl Iterator<Item = Value<
 }
 
 /// Its number, with its kind, its country, and its scheme or that it is forged.
-pub(crate) fn identifier(identifier: &comity_core::subject::Identifier, language: Language) -> Value<'_> {
+pub(crate) fn identifier(identifier: &comity_core::subjects::subject::Identifier, language: Language) -> Value<'_> {
     let kind = language.term("identifier", identifier.kind.as_str()).into_owned();
     let country = identifier.country.map(|country| language.country(country).to_owned());
     let more = if identifier.is_forged() { Some(language.words().forged) } else { identifier.scheme.as_deref() };
@@ -228,7 +228,7 @@ pub(crate) fn identifier(identifier: &comity_core::subject::Identifier, language
 
 /// Translates the gender if it is a word that official lists use.
 fn gender(written: &str, language: Language) -> Value<'_> {
-    let Some(code) = comity_core::subject::gender_code(written) else { return Value::record(written) };
+    let Some(code) = comity_core::subjects::subject::gender_code(written) else { return Value::record(written) };
     Value::own(language.term("gender", code))
 }
 
@@ -274,7 +274,7 @@ fn who(subject: &Subject, language: Language) -> Vec<Fact<'_>> {
 }
 
 /// On one line, with its country and the remark on it.
-pub(crate) fn address(address: &comity_core::subject::Address, language: Language) -> Value<'_> {
+pub(crate) fn address(address: &comity_core::subjects::subject::Address, language: Language) -> Value<'_> {
     let parts = [&address.street, &address.city, &address.region, &address.postal_code];
     let line = parts.into_iter().flatten().map(String::as_str).collect::<Vec<_>>().join(", ");
     let country = address.country.map(|country| language.country(country));

@@ -2,12 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::attack;
 use comity_core::edtf::DateRange;
 use comity_core::export::{PublicEntry, PublishedStatus};
 use comity_core::list::EntryId;
 use comity_core::proposal::IncidentMention;
-use comity_core::subject::CountryCode;
+use comity_core::subjects::attack;
+use comity_core::subjects::subject::CountryCode;
 
 use super::words::Language;
 use crate::proven::Proven;

@@ -7,7 +7,7 @@ use comity_core::citation::{KnownList, official_number};
 use comity_core::consolidated_text::ConsolidatedText;
 use comity_core::export::PublicEntry;
 use comity_core::list::PublishedEvent;
-use comity_core::subject::{SourceRecord, Subject};
+use comity_core::subjects::subject::{SourceRecord, Subject};
 
 use super::facts::{Fact, Facts, Value};
 use super::words::{Language, order_of};

@@ -2,7 +2,7 @@
 
 use comity_core::MemberId;
 use comity_core::list::EntryId;
-use comity_core::subject::CountryCode;
+use comity_core::subjects::subject::CountryCode;
 
 /// The path of an entry's page in each language's folder. It never changes, because numbers are not reused.
 pub(crate) fn entry_path(id: &EntryId) -> String {

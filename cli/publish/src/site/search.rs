@@ -3,10 +3,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::attack;
 use comity_core::export::{PublicEntry, PublishedStatus};
 use comity_core::list::EntryId;
-use comity_core::subject::NameKind;
+use comity_core::subjects::attack;
+use comity_core::subjects::subject::NameKind;
 use serde::Serialize;
 
 use super::measures::states_in_force;

@@ -11,7 +11,7 @@ use std::sync::LazyLock;
 
 use comity_core::MemberId;
 use comity_core::entry_graph::Relation;
-use comity_core::subject::CountryCode;
+use comity_core::subjects::subject::CountryCode;
 
 pub(crate) use self::texts::Words;
 
@@ -131,7 +131,7 @@ pub(super) fn order_of(name: &str) -> String {
 mod tests {
     use comity_core::list::{Ground, Measure};
     use comity_core::proposal::Involvement;
-    use comity_core::subject::country_codes;
+    use comity_core::subjects::subject::country_codes;
 
     use super::*;
 

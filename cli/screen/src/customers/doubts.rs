@@ -1,6 +1,6 @@
 //! Finds the rows whose cells may be in other columns than the header says.
 
-use comity_core::subject::CountryCode;
+use comity_core::subjects::subject::CountryCode;
 use comity_import::spreadsheet::{self, known};
 use comity_import::{GridRow, Shape};
 

@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use comity_core::subject::CountryCode;
+use comity_core::subjects::subject::CountryCode;
 use comity_import::{Unread, is_formula_error};
 use comity_names::{TEXT_MAX_CHARS, is_unreadable};
 

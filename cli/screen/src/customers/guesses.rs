@@ -6,7 +6,7 @@
 use std::collections::HashMap;
 use std::sync::LazyLock;
 
-use comity_core::subject::SubjectKind;
+use comity_core::subjects::subject::SubjectKind;
 use comity_import::spreadsheet::{self, ColumnField, Field, header_key};
 
 use crate::customer_field::CustomerField;

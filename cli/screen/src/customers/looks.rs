@@ -1,6 +1,6 @@
 //! What a cell looks like, whichever column it is in.
 
-use comity_core::subject::CountryCode;
+use comity_core::subjects::subject::CountryCode;
 use comity_import::spreadsheet::{self, ColumnField as _, Field};
 use comity_import::text::word;
 

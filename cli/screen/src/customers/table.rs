@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::subject::{CountryCode, SubjectKind};
+use comity_core::subjects::subject::{CountryCode, SubjectKind};
 use comity_import::spreadsheet::{self, header_key, known};
 use comity_import::{Grid, GridRow, is_formula_error};
 use comity_names::Customer;

@@ -6,7 +6,7 @@ mod unread_cells;
 
 use std::collections::BTreeMap;
 
-use comity_core::subject::SubjectKind;
+use comity_core::subjects::subject::SubjectKind;
 use comity_names::Customer;
 
 use super::*;

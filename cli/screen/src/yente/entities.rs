@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use comity_core::ftm::{self, Entity};
-use comity_core::subject::{SourceRecord, Subject};
+use comity_core::subjects::subject::{SourceRecord, Subject};
 use serde_json::{Map, Value, json};
 
 use crate::lists::{Entry, StateMeasure};

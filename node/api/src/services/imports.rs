@@ -10,7 +10,7 @@ use comity_core::canonical;
 use comity_core::designation::Designation;
 use comity_core::list::EntryId;
 use comity_core::members::pins::{NotAdmitted, Restriction};
-use comity_core::subject::{Slug, SourceRecord};
+use comity_core::subjects::subject::{Slug, SourceRecord};
 use comity_proto::v1;
 use comity_store::official::{Change, ListSettings};
 use futures::stream::once;

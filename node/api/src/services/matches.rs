@@ -8,7 +8,7 @@ use comity_core::FieldProblem;
 use comity_core::access::AccessedResource;
 use comity_core::same_subject::{Candidate, DECISION_SET_MAX, Decision, PairOutcome};
 use comity_core::scope::Scope;
-use comity_core::subject::SourceRecord;
+use comity_core::subjects::subject::SourceRecord;
 use comity_names::NameSearch;
 use comity_proto::v1;
 use tonic::{Request, Response, Status};

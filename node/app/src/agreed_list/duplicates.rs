@@ -4,7 +4,7 @@ use std::collections::{BTreeSet, HashMap};
 
 use comity_core::list::EntryId;
 use comity_core::same_subject::{Groups, Profile, Support};
-use comity_core::subject::SourceRecord;
+use comity_core::subjects::subject::SourceRecord;
 
 /// The pairs with a common record or number, or with like names and more in common. The older entry is the first.
 pub(super) fn duplicates<'a>(entries: impl Iterator<Item = &'a Profile>) -> Vec<[EntryId; 2]> {

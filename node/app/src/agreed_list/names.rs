@@ -9,7 +9,7 @@ use comity_core::consolidated_text::Lineage;
 use comity_core::list::{Entry, EntryId, EntryStatus, ListState, Mergers};
 use comity_core::proposal::PublicPart;
 use comity_core::same_subject::{Decision, Profile};
-use comity_core::subject::{SourceRecord, Subject};
+use comity_core::subjects::subject::{SourceRecord, Subject};
 use comity_names::NameIndex;
 use tokio::sync::Mutex;
 

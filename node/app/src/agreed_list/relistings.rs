@@ -6,7 +6,7 @@ use comity_core::canonical::{self, Hex32};
 use comity_core::list::{EntryId, PublicText};
 use comity_core::proposal::PublicPart;
 use comity_core::same_subject::Profile;
-use comity_core::subject::Subject;
+use comity_core::subjects::subject::Subject;
 use comity_store::notes::{NoteKind, StoredNote};
 
 use crate::agreed_list::AgreedList;

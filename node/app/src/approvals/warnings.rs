@@ -7,7 +7,7 @@ use comity_core::action::{Action, CommandAction, RecordAction};
 use comity_core::document::GrantDecision;
 use comity_core::list::{Choice, Motion};
 use comity_core::proposal::PublicPart;
-use comity_core::subject::Link;
+use comity_core::subjects::subject::Link;
 
 use crate::approvals::Approvals;
 use crate::approvals::view::ApprovalWarnings;

@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 use comity_core::action::{Action, CommandAction};
 use comity_core::annulment::annulled_origins;
 use comity_core::approval::CautionCode;
-use comity_core::attack::KnownAttacks;
 use comity_core::common_words::{common_words, in_public};
 use comity_core::consolidated_text::Amendment;
 use comity_core::gaps::GapId;
@@ -14,7 +13,8 @@ use comity_core::proposal::lost::Parts;
 use comity_core::proposal::{Proposal, PublicPart};
 use comity_core::reason::Reason;
 use comity_core::same_subject::Profile;
-use comity_core::subject::SourceRecord;
+use comity_core::subjects::attack::KnownAttacks;
+use comity_core::subjects::subject::SourceRecord;
 use comity_core::{RecordId, SpiffeId};
 
 use crate::ballots::batch_items::text_digests;

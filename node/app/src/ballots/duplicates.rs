@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, HashMap};
 
 use comity_core::approval::CautionCode;
 use comity_core::same_subject::{Group, Groups, Profile};
-use comity_core::subject::SourceRecord;
+use comity_core::subjects::subject::SourceRecord;
 
 /// The most duplicates that are reported for one item.
 const NAMED_MAX: usize = 3;

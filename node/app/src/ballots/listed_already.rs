@@ -6,7 +6,7 @@ use comity_core::RecordId;
 use comity_core::list::Motion;
 use comity_core::proposal::PublicPart;
 use comity_core::same_subject::{Groups, Profile};
-use comity_core::subject::{Slug, SourceRecord};
+use comity_core::subjects::subject::{Slug, SourceRecord};
 
 use crate::ballots::Ballots;
 use crate::error::{AppError, InternalError};

@@ -2,7 +2,7 @@
 
 use comity_core::reason::Reason;
 use comity_core::same_subject::{Contradiction, DECISION_SET_MAX, Decision, PairOutcome};
-use comity_core::subject::SourceRecord;
+use comity_core::subjects::subject::SourceRecord;
 use comity_core::{FieldProblem, SpiffeId, Violations};
 
 use crate::boxed::boxed;

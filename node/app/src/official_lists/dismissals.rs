@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::designation::Designation;
 use comity_core::gaps::{Gap, GapId, GapKind, Remedy};
-use comity_core::subject::SourceRecord;
+use comity_core::subjects::subject::SourceRecord;
 use comity_core::{SpiffeId, Timestamp};
 use comity_store::notes::NoteKind;
 use comity_store::notes::gap_notes::GapNote;

@@ -6,7 +6,7 @@ use comity_core::gaps::{Gap, GapKind, GivenParts, Remedy};
 use comity_core::list::EntryId;
 use comity_core::reason::Reason;
 use comity_core::same_subject::Decision;
-use comity_core::subject::SourceRecord;
+use comity_core::subjects::subject::SourceRecord;
 use comity_core::testing::member;
 use comity_core::{Marking, RecordKind, Tier};
 use comity_store::official::ListSettings;

@@ -4,7 +4,7 @@
 
 use comity_core::document::{Document, LinkTarget};
 use comity_core::list::Motion;
-use comity_core::subject::{SourceRecord, Subject};
+use comity_core::subjects::subject::{SourceRecord, Subject};
 use comity_core::{RecordId, SpiffeId};
 
 use crate::boxed::boxed;

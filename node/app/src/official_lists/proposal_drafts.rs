@@ -8,7 +8,7 @@ use comity_core::gaps::{Gap, GapId, GapKind, History, amend, draft, revise, with
 use comity_core::list::EntryId;
 use comity_core::marking::Marking;
 use comity_core::proposal::Proposal;
-use comity_core::subject::Link;
+use comity_core::subjects::subject::Link;
 use comity_core::{RecordKind, SpiffeId, Violations, canonical};
 
 use crate::error::AppError;

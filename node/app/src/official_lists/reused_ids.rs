@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use comity_core::Timestamp;
 use comity_core::same_subject::Profile;
 use comity_core::scope::Scope;
-use comity_core::subject::{Slug, SourceRecord};
+use comity_core::subjects::subject::{Slug, SourceRecord};
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};

@@ -1,7 +1,7 @@
 //! Counts what a scope would bring in, without applying it.
 
 use comity_core::scope::{Preview, Scope};
-use comity_core::subject::Programme;
+use comity_core::subjects::subject::Programme;
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};

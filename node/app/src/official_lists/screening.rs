@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use comity_core::list::EntryStatus;
-use comity_core::subject::{Slug, SourceRecord};
+use comity_core::subjects::subject::{Slug, SourceRecord};
 use comity_names::{Customer, DEFAULT_MIN_SCORE, Hit, Leads, ListedSubject, NotChecked, OtherBirths};
 
 use crate::agreed_list::names::AgreedNames;

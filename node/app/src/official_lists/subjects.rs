@@ -9,7 +9,7 @@ use comity_core::edtf::PartialDate;
 use comity_core::list::EntryId;
 use comity_core::same_subject::{Decision, Groups, KnownNames, NameForms, Profile};
 use comity_core::scope::{Scope, ScopeVerdict};
-use comity_core::subject::{NameQuality, Slug};
+use comity_core::subjects::subject::{NameQuality, Slug};
 use comity_store::notes::NoteKind;
 use comity_store::official::Snapshot;
 

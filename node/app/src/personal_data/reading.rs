@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use comity_core::document::{LinkTarget, Title};
 use comity_core::holdings::{Ended, Place};
 use comity_core::mentioned_ids::mentioned_ids;
-use comity_core::subject::{NameKind, SubjectKind};
+use comity_core::subjects::subject::{NameKind, SubjectKind};
 use comity_core::{Marking, RecordId, RecordKind};
 use comity_names::{Fit, NameSearch, ProseSearch};
 use serde::Deserialize as _;

@@ -2,7 +2,7 @@
 
 use comity_core::holdings::Place;
 use comity_core::proposal::PublicPart;
-use comity_core::subject::{Subject, SubjectKind};
+use comity_core::subjects::subject::{Subject, SubjectKind};
 use comity_core::{RecordKind, SpiffeId};
 use comity_names::{Fit, NameSearch};
 

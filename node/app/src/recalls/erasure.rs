@@ -10,7 +10,7 @@ use comity_core::outcome::Outcome;
 use comity_core::reason::Reason;
 use comity_core::recall::Answer;
 use comity_core::same_subject::Mention;
-use comity_core::subject::Subject;
+use comity_core::subjects::subject::Subject;
 use comity_core::{FieldProblem, Marking, MemberId, RecordId, RecordKind, SpiffeId, Violations};
 use comity_store::recalls::PartyAnswer;
 use comity_store::records::StoredRecord;

@@ -10,7 +10,7 @@ use comity_core::approval::CautionCode;
 use comity_core::document::{LinkTarget, ReadBody};
 use comity_core::list::{Delisting, EntryId};
 use comity_core::same_subject::{Decision, Group, Groups, Profile, Support, SuppressionList};
-use comity_core::subject::{Slug, SourceRecord, Subject};
+use comity_core::subjects::subject::{Slug, SourceRecord, Subject};
 use comity_core::{MemberId, RecordId, SpiffeId};
 
 use crate::error::{AppError, InternalError};

@@ -3,7 +3,7 @@
 use comity_core::edtf::PartialDate;
 use comity_core::gaps::GapId;
 use comity_core::list::EntryId;
-use comity_core::subject::{Slug, SourceRecord};
+use comity_core::subjects::subject::{Slug, SourceRecord};
 use comity_proto::v1;
 
 use crate::connection::Node;

@@ -6,7 +6,7 @@ use comity_core::edtf::PartialDate;
 use comity_core::gaps::{GapId, GapKind, MissingDetail, Remedy};
 use comity_core::list::EntryId;
 use comity_core::scope::{Preview, RulePreview, Scope};
-use comity_core::subject::{Programme, SourceRecord};
+use comity_core::subjects::subject::{Programme, SourceRecord};
 use comity_core::{MemberId, RecordId, SpiffeId};
 use comity_proto::v1;
 use jiff::Timestamp;

@@ -2,7 +2,7 @@
 
 use comity_core::designation::{Designation, Unread};
 use comity_core::edtf::PartialDate;
-use comity_core::subject::Slug;
+use comity_core::subjects::subject::Slug;
 use comity_core::{MemberId, canonical};
 use comity_proto::v1;
 use tokio::sync::mpsc;

@@ -5,7 +5,7 @@ use std::fmt::Display;
 use comity_core::SpiffeId;
 use comity_core::edtf::PartialDate;
 use comity_core::list::EntryId;
-use comity_core::subject::SourceRecord;
+use comity_core::subjects::subject::SourceRecord;
 use comity_proto::v1;
 use jiff::Timestamp;
 use serde::{Serialize, Serializer};

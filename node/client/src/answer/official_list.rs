@@ -4,7 +4,7 @@ use comity_core::canonical::{self, InvalidJson};
 use comity_core::designation::Designation;
 use comity_core::edtf::PartialDate;
 use comity_core::list::EntryId;
-use comity_core::subject::{Slug, SourceRecord};
+use comity_core::subjects::subject::{Slug, SourceRecord};
 use comity_core::{MemberId, SpiffeId, Violations};
 use comity_proto::v1;
 use jiff::Timestamp;

@@ -1,6 +1,6 @@
 //! The screening of one name by a node.
 
-use comity_core::subject::{SourceRecord, SubjectKind};
+use comity_core::subjects::subject::{SourceRecord, SubjectKind};
 use comity_names::{Customer, Reason};
 use comity_proto::v1;
 

@@ -4,7 +4,7 @@ use std::fmt::Display;
 
 use askama::Template;
 use comity_core::Role;
-use comity_core::subject::SourceRecord;
+use comity_core::subjects::subject::SourceRecord;
 
 use crate::fields::address;
 use crate::language::Language;

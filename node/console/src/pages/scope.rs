@@ -6,7 +6,7 @@ use askama::Template;
 use comity_client::answer::ScopeVersion;
 use comity_core::rpc::Rpc;
 use comity_core::scope::{Concern, Preview, Scope};
-use comity_core::subject::Programme;
+use comity_core::subjects::subject::Programme;
 
 use crate::case::source_record;
 use crate::language::Language;

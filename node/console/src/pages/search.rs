@@ -9,7 +9,7 @@ use comity_core::document::Title;
 use comity_core::holdings::Place;
 use comity_core::reason::Reason;
 use comity_core::rpc::Rpc;
-use comity_core::subject::SubjectKind;
+use comity_core::subjects::subject::SubjectKind;
 use comity_core::{RecordId, Role};
 use comity_names::NameSearch;
 

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::edtf::DateRange;
 use crate::list::EntryId;
-use crate::subject::{FALSE_SCHEME, Identifier, Name, NameKind, NameQuality, Subject};
+use crate::subjects::subject::{FALSE_SCHEME, Identifier, Name, NameKind, NameQuality, Subject};
 
 /// A name, a date of birth or a number.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::canonical;
 use crate::consolidated_text::detail::{Detail, Stated};
 use crate::list::EntryId;
-use crate::subject::Subject;
+use crate::subjects::subject::Subject;
 
 /// All that is needed beside a voted text, present or proposed, to work out the whole one. In the order of the mergers.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,6 +1,6 @@
 //! What the formats of official lists can say, and what a desk can have added to them.
 
-use crate::subject::Slug;
+use crate::subjects::subject::Slug;
 
 /// The lists whose formats all mark weak aliases.
 const MARKING_WEAK: [&str; 6] =

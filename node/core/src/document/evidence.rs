@@ -9,7 +9,7 @@ use crate::document::link_target::LinkTarget;
 use crate::document::title::Title;
 use crate::marking::Marking;
 use crate::proposal::{Proposal, Reliability, check_count};
-use crate::subject::{Slug, Subject, check_prose, check_text};
+use crate::subjects::subject::{Slug, Subject, check_prose, check_text};
 use crate::timestamp::Timestamp;
 use crate::violation::{FieldProblem, Violations};
 

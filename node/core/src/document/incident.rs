@@ -7,7 +7,7 @@ use crate::document::title::Title;
 use crate::edtf::DateRange;
 use crate::marking::Marking;
 use crate::proposal::{Proposal, Source, check_count, check_sources};
-use crate::subject::{CountryCode, Subject, check_prose, check_text};
+use crate::subjects::subject::{CountryCode, Subject, check_prose, check_text};
 use crate::violation::Violations;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

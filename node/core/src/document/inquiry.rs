@@ -11,7 +11,7 @@ use crate::list::EntryId;
 use crate::marking::Marking;
 use crate::proposal::{IncidentMention, Proposal, check_count, check_incidents};
 use crate::record::{RecordId, RecordKind, VersionId};
-use crate::subject::{Name, check_prose, check_text};
+use crate::subjects::subject::{Name, check_prose, check_text};
 use crate::violation::{Cause, FieldProblem, Violations};
 
 /// A request for records that the asker does not hold.

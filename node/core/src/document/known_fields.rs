@@ -13,7 +13,7 @@ use crate::proposal::{
     IncidentMention, Involvement, MeasureSought, Proposal, ProposalRead, PublicPart, Reliability, Source, SubjectEvent,
     Translation,
 };
-use crate::subject::{
+use crate::subjects::subject::{
     Address, Contact, Craft, Identifier, Link, Name, NameKind, NameQuality, Programme, SourceRecord, Subject,
     SubjectKind,
 };

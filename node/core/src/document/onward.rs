@@ -10,7 +10,7 @@ use crate::marking::Marking;
 use crate::members::member::MemberId;
 use crate::proposal::Proposal;
 use crate::record::{RecordId, RecordKind};
-use crate::subject::check_prose;
+use crate::subjects::subject::check_prose;
 use crate::timestamp::Timestamp;
 use crate::violation::{Cause, FieldProblem, Violations};
 

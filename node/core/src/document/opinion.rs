@@ -8,7 +8,7 @@ use crate::document::title::Title;
 use crate::marking::Marking;
 use crate::proposal::Proposal;
 use crate::record::{RecordId, RecordKind};
-use crate::subject::check_prose;
+use crate::subjects::subject::check_prose;
 use crate::violation::{Cause, FieldProblem, Violations};
 
 /// A partner's answer to a shared proposal. It has no legal effect.

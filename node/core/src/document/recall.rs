@@ -7,7 +7,7 @@ use crate::document::title::Title;
 use crate::marking::Marking;
 use crate::proposal::Proposal;
 use crate::record::RecordId;
-use crate::subject::check_prose;
+use crate::subjects::subject::check_prose;
 use crate::violation::Violations;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

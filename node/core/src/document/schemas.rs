@@ -13,8 +13,8 @@ use crate::edtf::{DateRange, PartialDate};
 use crate::list::EntryId;
 use crate::marking::Compartment;
 use crate::proposal::Proposal;
-use crate::subject::country::country_codes;
-use crate::subject::{CountryCode, Script, Slug};
+use crate::subjects::subject::country::country_codes;
+use crate::subjects::subject::{CountryCode, Script, Slug};
 use crate::{MemberId, Timestamp};
 
 const DATE: &str = "[0-9]{4}(-(0[1-9]|1[0-2])(-(0[1-9]|[12][0-9]|3[01]))?)?~?";

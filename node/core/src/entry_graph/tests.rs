@@ -1,5 +1,5 @@
 use super::*;
-use crate::subject::SubjectKind;
+use crate::subjects::subject::SubjectKind;
 
 fn id(number: u32) -> EntryId {
     EntryId::new("CW", 2026, number)

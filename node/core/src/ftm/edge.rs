@@ -4,7 +4,7 @@ use crate::entry_graph::Relation;
 use crate::ftm::entity::{Entity, schema_of};
 use crate::ftm::link;
 use crate::ftm::write::unlisted;
-use crate::subject::{SourceRecord, SubjectKind};
+use crate::subjects::subject::{SourceRecord, SubjectKind};
 
 /// The subjects that a property can refer to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

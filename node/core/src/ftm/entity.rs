@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use crate::ftm::link;
-use crate::subject::SubjectKind;
+use crate::subjects::subject::SubjectKind;
 
 /// One line of an `entities.ftm.json`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

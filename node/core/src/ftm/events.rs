@@ -1,13 +1,13 @@
 //! Writes attacks, roles in them, and proceedings as entities.
 
-use crate::attack;
 use crate::ftm::entity::Entity;
 use crate::ftm::link;
 use crate::ftm::write::{
     ADDRESS_MAX_CHARS, IDENTIFIER_MAX_CHARS, NAME_MAX_CHARS, cut, is_craft, prefix, what_happened,
 };
 use crate::proposal::{IncidentMention, PublicPart, SubjectEvent};
-use crate::subject::SubjectKind;
+use crate::subjects::attack;
+use crate::subjects::subject::SubjectKind;
 
 /// The kinds of events that are steps of a court case.
 const PROCEEDINGS: [&str; 5] = ["warrant", "warrant_quashed", "indictment", "conviction", "acquittal"];

@@ -1,6 +1,6 @@
 //! Which property contains which kind of identifier.
 
-use crate::subject::{Identifier, SubjectKind};
+use crate::subjects::subject::{Identifier, SubjectKind};
 
 const LEGAL: &[SubjectKind] = &[SubjectKind::Person, SubjectKind::Organization, SubjectKind::PublicBody];
 const BODIES: &[SubjectKind] = &[SubjectKind::Organization, SubjectKind::PublicBody];

@@ -6,7 +6,7 @@ use crate::ftm::entity::{Entity, kind_of};
 use crate::ftm::{edge, identifier, link};
 use crate::members::member::MemberId;
 use crate::proposal::IncidentMention;
-use crate::subject::{
+use crate::subjects::subject::{
     Address, Contact, CountryCode, Craft, Identifier, Link, Name, NameKind, NameQuality, Programme, Slug, SourceRecord,
     Subject, SubjectKind,
 };
@@ -379,7 +379,7 @@ impl Reader<'_> {
             attributed_by: None,
         };
         // The key of a published attack says nothing new, so it needs no note.
-        fields.take_as("recordId", |id| (id == crate::attack::key(&mention)).then_some(()));
+        fields.take_as("recordId", |id| (id == crate::subjects::attack::key(&mention)).then_some(()));
         self.found.incidents.push(mention);
     }
 }

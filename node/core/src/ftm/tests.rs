@@ -1,7 +1,7 @@
 //! Checks that subjects can be written and read again, and that files by other programs are read without loss.
 
 use super::*;
-use crate::subject::Subject;
+use crate::subjects::subject::Subject;
 
 fn example() -> Subject {
     serde_json::from_value(serde_json::json!({

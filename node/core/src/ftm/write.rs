@@ -7,7 +7,7 @@ use crate::ftm::{identifier, link};
 use crate::list::Measure;
 use crate::members::member::MemberId;
 use crate::proposal::{IncidentMention, PublicPart};
-use crate::subject::{
+use crate::subjects::subject::{
     Address, Contact, Identifier, Link, Name, NameKind, NameQuality, SourceRecord, Subject, SubjectKind,
 };
 
@@ -227,7 +227,7 @@ impl Writer {
     }
 
     fn gender(&mut self, gender: &str) {
-        match (self.kind, crate::subject::gender_code(gender)) {
+        match (self.kind, crate::subjects::subject::gender_code(gender)) {
             (SubjectKind::Person, Some(known)) => self.main.add("gender", known),
             _ => self.note("gender", gender),
         }

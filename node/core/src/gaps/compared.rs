@@ -3,7 +3,7 @@
 use crate::edtf::DateRange;
 use crate::gaps::missing_detail::MissingDetail;
 use crate::gaps::normal::words;
-use crate::subject::{Address, CountryCode, Identifier, Name, NameQuality, Slug};
+use crate::subjects::subject::{Address, CountryCode, Identifier, Name, NameQuality, Slug};
 
 /// A sort of detail.
 pub(super) trait Compared {

@@ -12,7 +12,7 @@ use crate::gaps::missing_detail::MissingDetail;
 use crate::gaps::record_changes::{changed_records, other_subject};
 use crate::gaps::remarks::News;
 use crate::gaps::weak_names::weak_names;
-use crate::subject::SourceRecord;
+use crate::subjects::subject::SourceRecord;
 
 /// The gaps that need the texts of records.
 pub fn compare(sources: &EntrySources<'_>) -> Vec<Gap> {

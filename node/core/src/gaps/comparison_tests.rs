@@ -13,7 +13,7 @@ use crate::entry_graph::EntryGraph;
 use crate::list::{AttachedMeasure, Measure};
 use crate::marking::{Marking, Tier};
 use crate::proposal::PublicPart;
-use crate::subject::{Slug, SourceRecord};
+use crate::subjects::subject::{Slug, SourceRecord};
 use crate::testing::member;
 use crate::timestamp::Timestamp;
 

@@ -3,7 +3,7 @@
 use crate::gaps::gap::{Gap, GapId, GapKind};
 use crate::list::Delisting;
 use crate::same_subject::Profile;
-use crate::subject::SourceRecord;
+use crate::subjects::subject::SourceRecord;
 
 impl Gap {
     /// Turns a missing entry into a gap of the former one, which had the `known` records. `profiles` are those of the

@@ -13,7 +13,7 @@ use crate::gaps::union::{Found, unite};
 use crate::list::EntryId;
 use crate::members::member::MemberId;
 use crate::proposal::PublicPart;
-use crate::subject::{Slug, SourceRecord};
+use crate::subjects::subject::{Slug, SourceRecord};
 use crate::timestamp::Timestamp;
 
 /// The missing details of an entry: names, birth dates, nationalities, identifiers, addresses and reasons. Details that do not fit into

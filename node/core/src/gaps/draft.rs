@@ -12,7 +12,7 @@ use crate::gaps::union::{Found, unite};
 use crate::list::EntryId;
 use crate::marking::Marking;
 use crate::proposal::{Proposal, PublicPart};
-use crate::subject::{NameKind, Subject, SubjectKind};
+use crate::subjects::subject::{NameKind, Subject, SubjectKind};
 use crate::timestamp::Timestamp;
 
 /// Makes a draft proposal from everything that official lists say about a subject, without duplicates, including the authorities'

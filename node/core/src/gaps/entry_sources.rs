@@ -12,7 +12,7 @@ use crate::gaps::removed::Removed;
 use crate::list::{Entry, Measure};
 use crate::members::member::MemberId;
 use crate::proposal::PublicPart;
-use crate::subject::{Slug, SourceRecord, Subject};
+use crate::subjects::subject::{Slug, SourceRecord, Subject};
 use crate::timestamp::Timestamp;
 
 /// An entry that is listed, or that has a measure in force, and what it is compared with.

@@ -8,7 +8,7 @@ use crate::entry_graph::EntryGraph;
 use crate::gaps::compared::Compared;
 use crate::gaps::normal::{letters, sentences, words};
 use crate::proposal::PublicPart;
-use crate::subject::{
+use crate::subjects::subject::{
     Address, Contact, CountryCode, Craft, Identifier, Link, Name, NameKind, NameQuality, Programme, Subject,
 };
 

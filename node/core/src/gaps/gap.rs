@@ -10,7 +10,7 @@ use crate::gaps::revision::Revision;
 use crate::list::{EntryId, MeasureId};
 use crate::members::member::MemberId;
 use crate::record::CROCKFORD;
-use crate::subject::SourceRecord;
+use crate::subjects::subject::SourceRecord;
 use crate::timestamp::Timestamp;
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]

@@ -6,7 +6,7 @@ use crate::designation::{Designation, NON_SDN};
 use crate::edtf::PartialDate;
 use crate::list::Measure;
 use crate::same_subject::Profile;
-use crate::subject::{Programme, SourceRecord};
+use crate::subjects::subject::{Programme, SourceRecord};
 use crate::timestamp::Timestamp;
 
 /// One text of a record.

@@ -8,7 +8,7 @@ use crate::designation::Designation;
 use crate::edtf::PartialDate;
 use crate::list::{Measure, MeasureId};
 use crate::same_subject::{KnownNames, NameForms};
-use crate::subject::{Slug, SourceRecord, Subject, check_text};
+use crate::subjects::subject::{Slug, SourceRecord, Subject, check_text};
 use crate::violation::Violations;
 
 /// Leaves room for a number in a measure's id.

@@ -3,7 +3,7 @@
 use crate::list::Entry;
 use crate::proposal::PublicPart;
 use crate::same_subject::{Group, Groups, Profile};
-use crate::subject::SourceRecord;
+use crate::subjects::subject::SourceRecord;
 
 /// Including those that have left their lists.
 #[derive(Debug)]

@@ -12,7 +12,7 @@ use crate::gaps::listed_measure::GivenParts;
 use crate::gaps::missing_detail::MissingDetail;
 use crate::gaps::moved::Move;
 use crate::list::Measure;
-use crate::subject::Slug;
+use crate::subjects::subject::Slug;
 
 /// One gap for all measures that have lost a programme.
 pub(super) fn moved_programme(sources: &EntrySources<'_>, basis: &Gap) -> Option<Gap> {

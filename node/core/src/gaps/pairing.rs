@@ -6,7 +6,7 @@ use crate::designation::Designation;
 use crate::gaps::history::History;
 use crate::gaps::listed_measure::{GivenParts, ListedMeasure, is_under};
 use crate::list::Measure;
-use crate::subject::SourceRecord;
+use crate::subjects::subject::SourceRecord;
 
 /// A measure that cites a record stands on it. Of the rest, one measure and one record are a pair.
 ///

@@ -9,7 +9,7 @@ use crate::citation::citation;
 use crate::designation::Designation;
 use crate::gaps::fact::Field;
 use crate::gaps::revision::Quotation;
-use crate::subject::SourceRecord;
+use crate::subjects::subject::SourceRecord;
 
 /// The most records that are named for one passage.
 const NAMED_MAX: usize = 10;

@@ -8,7 +8,7 @@ use crate::gaps::passage::{QUOTE_MAX_CHARS, RECOGNISED_BY, SHORTENED, quotation_
 use crate::gaps::revision::Quotation;
 use crate::gaps::union::Found;
 use crate::proposal::Proposal;
-use crate::subject::SourceRecord;
+use crate::subjects::subject::SourceRecord;
 
 /// The greatest length of all quotations together. The case itself needs room, too.
 pub(super) const QUOTES_MAX_CHARS: usize = 10_000;

@@ -8,7 +8,7 @@ use crate::gaps::history::History;
 use crate::gaps::normal::letters;
 use crate::gaps::passage::{passages, quotation_of};
 use crate::gaps::revision::{Edit, Revision};
-use crate::subject::Subject;
+use crate::subjects::subject::Subject;
 
 /// The edits that add the posts with new sentences.
 ///

@@ -11,7 +11,7 @@ use crate::gaps::history::History;
 use crate::gaps::measure_gaps::differing_measures;
 use crate::gaps::outdated::Outdated;
 use crate::list::Measure;
-use crate::subject::SourceRecord;
+use crate::subjects::subject::SourceRecord;
 
 pub(super) fn changed_records(sources: &EntrySources<'_>) -> Vec<Gap> {
     let has_changed = sources.histories.iter().any(|history| !history.earlier.is_empty());

@@ -13,7 +13,7 @@ use crate::gaps::normal::{self, letters, words};
 use crate::gaps::passage::{QUOTE_MAX_CHARS, is_left_over_value};
 use crate::gaps::quoting::{with_posts, with_remarks};
 use crate::gaps::revision::{Revision, has_post};
-use crate::subject::{Link, Subject};
+use crate::subjects::subject::{Link, Subject};
 
 const NO_DRAFT: &str = "; no draft can quote the whole text, so add it to the entry's notes or posts by hand";
 

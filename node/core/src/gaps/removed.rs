@@ -9,7 +9,7 @@ use crate::entry_graph::EntryGraph;
 use crate::gaps::compared::Compared;
 use crate::gaps::fact::{Fact, Facts, Field, parts_of_craft};
 use crate::proposal::PublicPart;
-use crate::subject::Name;
+use crate::subjects::subject::Name;
 
 /// How many restored parts a warning names.
 const RESTORED_MAX: usize = 50;

@@ -3,7 +3,7 @@
 use crate::gaps::compared::Compared;
 use crate::gaps::normal::{letters, words};
 use crate::proposal::{Proposal, PublicPart};
-use crate::subject::NameQuality;
+use crate::subjects::subject::NameQuality;
 
 /// What an amendment changes to close one gap, beside the details that it adds and removes.
 #[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord)]

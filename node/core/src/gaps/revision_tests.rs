@@ -10,7 +10,7 @@ use crate::designation::Designation;
 use crate::entry_graph::EntryGraph;
 use crate::marking::{Marking, Tier};
 use crate::proposal::PublicPart;
-use crate::subject::{NameKind, NameQuality, SourceRecord};
+use crate::subjects::subject::{NameKind, NameQuality, SourceRecord};
 
 const PLANT: &str = "He ran a filling plant";
 const ORDER: &str = "He personally ordered the attack";

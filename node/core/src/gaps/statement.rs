@@ -127,7 +127,7 @@ fn quotations(passages: &[Passage<'_>]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::subject::{Link, Subject, SubjectKind};
+    use crate::subjects::subject::{Link, Subject, SubjectKind};
 
     fn drafted(designations: &[Designation]) -> String {
         super::drafted(designations, "2026-12-01".parse().unwrap())

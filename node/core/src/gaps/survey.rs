@@ -12,7 +12,7 @@ use crate::members::member::MemberId;
 use crate::proposal::PublicPart;
 use crate::same_subject::{Group, Groups, Profile};
 use crate::scope::Scope;
-use crate::subject::{Slug, SourceRecord};
+use crate::subjects::subject::{Slug, SourceRecord};
 use crate::timestamp::Timestamp;
 
 /// The data to compare.

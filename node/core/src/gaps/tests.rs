@@ -12,7 +12,9 @@ use crate::members::member::MemberId;
 use crate::proposal::{Involvement, Proposal, PublicPart};
 use crate::same_subject::{Groups, Profile};
 use crate::scope::{Concern, Include, Scope};
-use crate::subject::{Address, Identifier, Name, NameKind, NameQuality, Slug, SourceRecord, Subject, SubjectKind};
+use crate::subjects::subject::{
+    Address, Identifier, Name, NameKind, NameQuality, Slug, SourceRecord, Subject, SubjectKind,
+};
 use crate::testing::{measure, member, proposal_id};
 use crate::timestamp::Timestamp;
 

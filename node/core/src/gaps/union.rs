@@ -8,7 +8,7 @@ use crate::gaps::compared::Compared;
 use crate::gaps::fact::{Fact, Stated};
 use crate::gaps::missing_detail::MissingDetail;
 use crate::gaps::normal::words;
-use crate::subject::{Contact, Craft, Link, Name, NameKind, Programme, SourceRecord, Subject};
+use crate::subjects::subject::{Contact, Craft, Link, Name, NameKind, Programme, SourceRecord, Subject};
 
 /// A detail that records have and the subject's text lacks.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -8,7 +8,7 @@ use crate::gaps::gap::{Gap, GapId, GapKind, Remedy};
 use crate::gaps::history::History;
 use crate::gaps::missing_detail::MissingDetail;
 use crate::gaps::revision::{Edit, Revision};
-use crate::subject::{Name, NameKind, Subject};
+use crate::subjects::subject::{Name, NameKind, Subject};
 
 pub(super) fn weak_names(sources: &EntrySources<'_>) -> Vec<Gap> {
     let subject = &sources.part.subject;

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::gaps::gap::{Gap, GapId, GapKind};
 use crate::list::Entry;
 use crate::same_subject::Groups;
-use crate::subject::SourceRecord;
+use crate::subjects::subject::SourceRecord;
 
 pub(super) fn of(entry: &Entry, groups: &Groups) -> Vec<Gap> {
     let own = SourceRecord::of_entry(&entry.id);

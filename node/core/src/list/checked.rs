@@ -12,7 +12,7 @@ use crate::members::member::MemberId;
 use crate::members::roster::keyring::Keyring;
 use crate::merkle;
 use crate::proposal::{Proposal, PublicPart};
-use crate::subject::check_prose;
+use crate::subjects::subject::check_prose;
 use crate::violation::{FieldProblem, Violations};
 
 /// The most commitments in one tabling command.

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::subject::check_text;
+use crate::subjects::subject::check_text;
 use crate::violation::{Cause, FieldProblem, Violations};
 
 /// At least one of the three must be given. The address is printed, used in links and copied by others. So it must not contain markup or

@@ -274,7 +274,7 @@ fn check(document: &GenesisDocument) -> Result<(), Violations> {
             FieldProblem::invalid(format!("`{}`: this software reads {}", document.format, Genesis::FORMAT)),
         );
     }
-    crate::subject::check_text(&mut v, "name", &document.name, 200);
+    crate::subjects::subject::check_text(&mut v, "name", &document.name, 200);
     let prefix = &document.entry_prefix;
     if !(1..=8).contains(&prefix.len()) || !prefix.bytes().all(|b| b.is_ascii_uppercase()) {
         v.push("entry_prefix", FieldProblem::invalid("expected 1 to 8 capitals, such as CW"));

@@ -46,7 +46,7 @@ impl FromStr for MemberId {
         if !(2..=Self::MAX_LETTERS).contains(&text.len()) || !text.bytes().all(|b| b.is_ascii_uppercase()) {
             return Err(invalid());
         }
-        if text.len() == 2 && text != "EU" && !crate::subject::country::is_country_code(text) {
+        if text.len() == 2 && text != "EU" && !crate::subjects::subject::country::is_country_code(text) {
             return Err(invalid());
         }
         let mut letters = [0; Self::MAX_LETTERS];

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::Timestamp;
 use crate::edtf::{DateRange, PartialDate};
-use crate::subject::{Slug, Subject, check_text};
+use crate::subjects::subject::{Slug, Subject, check_text};
 use crate::violation::{FieldProblem, Violations};
 
 /// The time zone in which a day begins first is so far ahead of UTC.

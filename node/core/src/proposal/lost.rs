@@ -7,7 +7,7 @@ use serde_json::Value;
 use crate::entry_graph::EntryGraph;
 use crate::proposal::PublicPart;
 use crate::sentences::sentences;
-use crate::subject::{Link, Subject};
+use crate::subjects::subject::{Link, Subject};
 
 /// How many parts are named.
 const PARTS_MAX: usize = 100;
@@ -209,7 +209,7 @@ mod tests {
             text
         };
         let named = |id| linking(json!({"relation": "part_of", "name": "Centre", "record": {"list": "us", "id": id}}));
-        let mut centre = Subject::new(crate::subject::SubjectKind::Organization);
+        let mut centre = Subject::new(crate::subjects::subject::SubjectKind::Organization);
         centre.source_records = vec!["us:1".parse().unwrap()];
         let network =
             EntryGraph::new([("CW-2026-0002".parse().unwrap(), LinkTargetStatus::Listed, LinkedText::of(&centre))]);

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
-use crate::subject::{Slug, check_prose};
+use crate::subjects::subject::{Slug, check_prose};
 use crate::violation::{FieldProblem, Violations};
 
 /// A translation of the statement of case. Only the statement itself is authentic.

@@ -9,7 +9,7 @@ use crate::same_subject::evidence::{Reason, is_craft};
 use crate::same_subject::groups::{Group, Groups};
 use crate::same_subject::join::pair;
 use crate::same_subject::profile::{ONE_NAME, Profile, has_name_alike, has_one_name, overlap};
-use crate::subject::{CountryCode, SourceRecord, SubjectKind};
+use crate::subjects::subject::{CountryCode, SourceRecord, SubjectKind};
 
 /// Two records whose subjects may be the same.
 #[derive(Debug, Clone, PartialEq, Eq)]

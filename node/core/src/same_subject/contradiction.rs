@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use crate::same_subject::evidence::Reason;
 use crate::same_subject::groups::{Decision, Group, Groups};
-use crate::subject::SourceRecord;
+use crate::subjects::subject::SourceRecord;
 
 /// Why a decision cannot take effect.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use crate::subject::{CountryCode, Identifier, SourceRecord, SubjectKind, is_filler, is_rounded};
+use crate::subjects::subject::{CountryCode, Identifier, SourceRecord, SubjectKind, is_filler, is_rounded};
 
 /// Evidence about two or more records.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]

@@ -7,7 +7,7 @@ use std::hash::{Hash, Hasher};
 use crate::list::EntryId;
 use crate::same_subject::evidence::{Join, UniqueNumber};
 use crate::same_subject::profile::Profile;
-use crate::subject::SourceRecord;
+use crate::subjects::subject::SourceRecord;
 
 /// A person's decision about two records.
 #[derive(Debug, Clone, PartialEq, Eq)]

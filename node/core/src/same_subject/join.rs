@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, HashMap, HashSet};
 use crate::same_subject::evidence::{Join, Reason, UniqueNumber};
 use crate::same_subject::groups::{ByRecord, Decision, Group, Groups, IgnoredDecision};
 use crate::same_subject::profile::{Profile, has_name_alike, has_same_name};
-use crate::subject::{SourceRecord, SubjectKind};
+use crate::subjects::subject::{SourceRecord, SubjectKind};
 
 /// If subjects with the same number are not similar, this many are shown to a person.
 const HOLDERS_CONTESTED: usize = 20;

@@ -64,7 +64,7 @@ mod tests {
     use super::*;
     use crate::canonical::Hex32;
     use crate::same_subject::SubjectDigests;
-    use crate::subject::Subject;
+    use crate::subjects::subject::Subject;
 
     fn subject(kind: &str, name: &str) -> Subject {
         serde_json::from_value(json!({"kind": kind, "names": [{"full": name, "kind": "primary"}]})).unwrap()

@@ -10,7 +10,7 @@ use crate::canonical::Hex32;
 use crate::list::EntryId;
 use crate::proposal::PublicPart;
 use crate::sha256;
-use crate::subject::{Link, NameQuality, SourceRecord, Subject, SubjectKind};
+use crate::subjects::subject::{Link, NameQuality, SourceRecord, Subject, SubjectKind};
 
 /// The names and records of one entry, in all its texts. Other spellings than these are not found.
 #[derive(Debug)]

@@ -11,7 +11,7 @@ use crate::phrases::{Phrase, SearchableTexts};
 use crate::proposal::PublicPart;
 use crate::same_subject::evidence::{UniqueNumber, is_craft};
 use crate::same_subject::name::ComparedName;
-use crate::subject::{CountryCode, Programme, Slug, SourceRecord, Subject, SubjectKind};
+use crate::subjects::subject::{CountryCode, Programme, Slug, SourceRecord, Subject, SubjectKind};
 use crate::timestamp::Timestamp;
 
 /// Clones share their data, so the same records can be grouped several times.

@@ -11,7 +11,7 @@ use super::profile::Profile;
 use crate::canonical::Hex32;
 use crate::list::EntryId;
 use crate::sha256;
-use crate::subject::{NameQuality, SourceRecord, Subject, SubjectKind};
+use crate::subjects::subject::{NameQuality, SourceRecord, Subject, SubjectKind};
 
 /// What is kept of one annulled subject.
 #[derive(Debug, Clone, Serialize, Deserialize)]

@@ -5,7 +5,7 @@ use proptest::prelude::*;
 use super::*;
 use crate::designation::Designation;
 use crate::proposal::PublicPart;
-use crate::subject::{SourceRecord, SubjectKind};
+use crate::subjects::subject::{SourceRecord, SubjectKind};
 
 fn record(text: &str) -> SourceRecord {
     text.parse().unwrap()
@@ -141,7 +141,7 @@ fn companies_of_one_tax_office_are_not_joined() {
 
 /// Each number is `KIND VALUE`, and is issued by Syria. `false` after it marks a forged one.
 fn holder(id: &str, kind: SubjectKind, name: &str, numbers: &[&str]) -> Profile {
-    let mut subject = crate::subject::Subject::new(kind);
+    let mut subject = crate::subjects::subject::Subject::new(kind);
     subject.names = serde_json::from_str(&format!(r#"[{{"full":"{name}","kind":"primary"}}]"#)).unwrap();
     for number in numbers {
         let parts: Vec<&str> = number.split(' ').collect();

@@ -6,7 +6,7 @@ use super::rules::{Concern, Exclude};
 use crate::edtf::{DateRange, PartialDate};
 use crate::phrases::Phrase;
 use crate::same_subject::{Group, Groups};
-use crate::subject::{Programme, SourceRecord};
+use crate::subjects::subject::{Programme, SourceRecord};
 
 /// Made in one pass over the records. Only a rule by text needs another pass.
 pub(super) struct Index<'a> {

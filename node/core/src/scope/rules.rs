@@ -5,7 +5,7 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 use crate::edtf::DateRange;
-use crate::subject::{Programme, SourceRecord};
+use crate::subjects::subject::{Programme, SourceRecord};
 
 /// A rule that includes subjects. In its text form it has exactly one of `programme`, `legal_basis`, `text`, `linked_to` and `record`.
 /// `listed` can go with `programme`, and `steps` with `linked_to`.
@@ -170,7 +170,7 @@ struct Text(#[serde(with = "text")] SourceRecord);
 mod text {
     use serde::{Deserializer, Serializer};
 
-    use crate::subject::SourceRecord;
+    use crate::subjects::subject::SourceRecord;
 
     pub(super) fn serialize<S: Serializer>(record: &SourceRecord, s: S) -> Result<S::Ok, S::Error> {
         s.collect_str(record)

@@ -1,6 +1,6 @@
 use comity_core::designation::Designation;
 use comity_core::same_subject::{Decision, Support};
-use comity_core::subject::SourceRecord;
+use comity_core::subjects::subject::SourceRecord;
 
 use super::*;
 

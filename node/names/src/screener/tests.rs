@@ -1,4 +1,4 @@
-use comity_core::subject::{FALSE_SCHEME, Identifier, NameKind, NameQuality, SubjectKind};
+use comity_core::subjects::subject::{FALSE_SCHEME, Identifier, NameKind, NameQuality, SubjectKind};
 use proptest::prelude::*;
 
 use super::*;

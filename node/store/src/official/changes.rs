@@ -1,7 +1,7 @@
 //! Compares two snapshots of a list.
 
 use comity_core::designation::Designation;
-use comity_core::subject::Slug;
+use comity_core::subjects::subject::Slug;
 
 use crate::columns::{self, sql_int, sql_limit};
 use crate::database::Connection;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::subject::Slug;
+use comity_core::subjects::subject::Slug;
 
 use crate::boxed::boxed;
 use crate::columns;

@@ -1,6 +1,6 @@
 use std::collections::BTreeMap;
 
-use comity_core::subject::{Name, NameKind, NameQuality, Subject, SubjectKind};
+use comity_core::subjects::subject::{Name, NameKind, NameQuality, Subject, SubjectKind};
 use proptest::prelude::*;
 
 use super::*;

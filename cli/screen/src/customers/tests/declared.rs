@@ -122,7 +122,7 @@ fn a_masked_number_or_a_filler_is_no_account() {
 
 #[test]
 fn a_ship_is_found_under_a_header_for_ships_also_with_its_voyage() {
-    let mut ship = comity_core::subject::Subject::new(SubjectKind::Vessel);
+    let mut ship = comity_core::subjects::subject::Subject::new(SubjectKind::Vessel);
     let names = ["Meridian", "Argo I"].map(|name| serde_json::json!({ "full": name, "kind": "alias" }));
     ship.names = names.map(|name| serde_json::from_value(name).unwrap()).into();
     let screener = comity_names::Screener::new(vec![comity_names::ListedSubject::new(ship, false)]);

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use comity_client::answer::{Approval, Entry};
 use comity_core::action::{Action, CommandAction};
-use comity_core::subject::Slug;
+use comity_core::subjects::subject::Slug;
 
 use crate::parts::Cell;
 use crate::problem::Problem;

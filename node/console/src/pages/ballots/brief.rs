@@ -8,7 +8,7 @@ use comity_client::{Tabled, TabledText};
 use comity_core::consolidated_text::{Amendment, ConsolidatedText};
 use comity_core::list::{self, EntryId, Motion};
 use comity_core::proposal::PublicPart;
-use comity_core::subject::Slug;
+use comity_core::subjects::subject::Slug;
 
 use super::question::Question;
 use super::read::{read, title};

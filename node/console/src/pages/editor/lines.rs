@@ -3,7 +3,7 @@
 
 use comity_core::edtf::{DateRange, PartialDate};
 use comity_core::list::EntryId;
-use comity_core::subject::{Contact, CountryCode, Name, NameKind, NameQuality, Subject};
+use comity_core::subjects::subject::{Contact, CountryCode, Name, NameKind, NameQuality, Subject};
 use unicode_script::{Script, UnicodeScript as _};
 
 use crate::language::Language;

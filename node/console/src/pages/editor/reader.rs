@@ -1,6 +1,6 @@
 //! Reads the fields of a page one after another, and collects the errors.
 
-use comity_core::subject::Slug;
+use comity_core::subjects::subject::Slug;
 
 use super::lines::{self, Line};
 use crate::fields::Fields;

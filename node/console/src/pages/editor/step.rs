@@ -7,7 +7,7 @@ use comity_core::MemberId;
 use comity_core::document::Document;
 use comity_core::entry_graph::End;
 use comity_core::list::EntryId;
-use comity_core::subject::Subject;
+use comity_core::subjects::subject::Subject;
 
 use super::input::{Group, Input};
 use super::merge::SEEN;

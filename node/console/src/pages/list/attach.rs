@@ -3,7 +3,7 @@
 use comity_client::answer::{self, Entry, EntryFilter};
 use comity_core::Role;
 use comity_core::list::{Command, EntryId, Measure};
-use comity_core::subject::Slug;
+use comity_core::subjects::subject::Slug;
 
 use super::entry::entry_of;
 use crate::language::Language;

@@ -3,7 +3,7 @@
 use askama::Template;
 use comity_core::Role;
 use comity_core::list::{EntryId, Motion};
-use comity_core::subject::SourceRecord;
+use comity_core::subjects::subject::SourceRecord;
 
 use super::delist::table_motion;
 use super::entry::{breadcrumbs, entry_of, name};

@@ -6,7 +6,7 @@ use askama::Template;
 use comity_client::Undecided;
 use comity_client::answer::{Candidate, MatchDecision, MatchedSubject, MixedText, NewMatchDecision, Titles};
 use comity_core::reason::Reason;
-use comity_core::subject::SourceRecord;
+use comity_core::subjects::subject::SourceRecord;
 
 use super::words::{Words as Labels, decided, support};
 use crate::case::source_record;

@@ -7,7 +7,7 @@ use comity_core::common_words::{common_words, in_public};
 use comity_core::list::EntryId;
 use comity_core::marking::{Marking, Tier};
 use comity_core::proposal::{Proposal, PublicPart};
-use comity_core::subject::{Subject, SubjectKind};
+use comity_core::subjects::subject::{Subject, SubjectKind};
 
 use super::form::{incidents, links, names, statement};
 use super::official;

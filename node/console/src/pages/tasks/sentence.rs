@@ -8,7 +8,7 @@ use comity_core::document::Title;
 use comity_core::dossier::DossierChange;
 use comity_core::gaps::GapKind;
 use comity_core::list::{BallotId, EntryId, Motion, PublishedEvent};
-use comity_core::subject::Slug;
+use comity_core::subjects::subject::Slug;
 use comity_core::task::{Remedy, TaskKind};
 
 use super::words::Words;

@@ -6,7 +6,7 @@ use std::str::FromStr;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::edtf::{DateRange, PartialDate};
-use crate::subject::{Slug, Subject, check_text};
+use crate::subjects::subject::{Slug, Subject, check_text};
 use crate::timestamp::Timestamp;
 use crate::violation::{Cause, FieldProblem, Violations};
 

@@ -1,6 +1,6 @@
 //! The rows for a subject's addresses.
 
-use comity_core::subject::Address;
+use comity_core::subjects::subject::Address;
 
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::lines::Line as _;

@@ -1,7 +1,7 @@
 //! The pages with what identifies a subject, and with the less usual details that official lists bring.
 
 use comity_core::proposal::Proposal;
-use comity_core::subject::{Craft, Programme, Subject, SubjectKind, gender_code};
+use comity_core::subjects::subject::{Craft, Programme, Subject, SubjectKind, gender_code};
 
 use super::{addresses, documents, links};
 use crate::case::{self, source_record};

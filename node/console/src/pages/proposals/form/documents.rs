@@ -1,7 +1,7 @@
 //! The rows for a subject's identity documents and other numbers.
 
-use comity_core::subject::typed_number::plain_digits;
-use comity_core::subject::{CountryCode, FALSE_SCHEME, Identifier, is_rounded};
+use comity_core::subjects::subject::typed_number::plain_digits;
+use comity_core::subjects::subject::{CountryCode, FALSE_SCHEME, Identifier, is_rounded};
 
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::lines::Line as _;

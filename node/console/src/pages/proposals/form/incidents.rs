@@ -1,10 +1,11 @@
 //! The page with the incidents that a proposal cites: typed, or taken from the list or the ministry's own records.
 
 use comity_client::answer::{ListedAttack, Record, RecordFilter};
+use comity_core::RecordKind;
 use comity_core::document::Document;
 use comity_core::proposal::{IncidentMention, Proposal};
-use comity_core::subject::Slug;
-use comity_core::{RecordKind, attack};
+use comity_core::subjects::attack;
+use comity_core::subjects::subject::Slug;
 
 use super::events;
 use crate::case::incident_cell;

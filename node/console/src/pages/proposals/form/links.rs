@@ -2,7 +2,7 @@
 
 use comity_client::answer::Entry;
 use comity_core::entry_graph::{End, Period};
-use comity_core::subject::{Link, SourceRecord};
+use comity_core::subjects::subject::{Link, SourceRecord};
 
 use crate::entry_search::{self, CHOICES_MAX, entry_number};
 use crate::language::Language;

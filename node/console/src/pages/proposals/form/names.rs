@@ -1,7 +1,7 @@
 //! The page with the kind of subject and its names. Each sort of name has a field of its own.
 
 use comity_core::proposal::Proposal;
-use comity_core::subject::{Name, NameKind, NameQuality, Subject, SubjectKind};
+use comity_core::subjects::subject::{Name, NameKind, NameQuality, Subject, SubjectKind};
 
 use crate::language::Language;
 use crate::pages::editor::input::{Group, Input};

@@ -1,7 +1,7 @@
 //! The fields for the language of a statement of case, and for its translations.
 
 use comity_core::proposal::{Proposal, Translation};
-use comity_core::subject::Slug;
+use comity_core::subjects::subject::Slug;
 
 use crate::language::Language;
 use crate::pages::editor::input::{Group, Input};

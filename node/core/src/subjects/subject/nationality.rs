@@ -7,7 +7,7 @@ use super::country::CountryCode;
 
 static BY_ADJECTIVE: LazyLock<BTreeMap<String, BTreeSet<CountryCode>>> = LazyLock::new(|| {
     let mut all: BTreeMap<String, BTreeSet<CountryCode>> = BTreeMap::new();
-    for line in include_str!("../../data/nationalities.tsv").lines() {
+    for line in include_str!("../../../data/nationalities.tsv").lines() {
         let mut cells = line.split('\t');
         let (Some(Ok(country)), Some(english), Some(french)) =
             (cells.next().map(str::parse), cells.next(), cells.next())

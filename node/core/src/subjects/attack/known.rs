@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::approval::CautionCode;
-use crate::attack::key::{hyphenated, key};
 use crate::edtf::DateRange;
 use crate::list::EntryId;
 use crate::proposal::IncidentMention;
+use crate::subjects::attack::key::{hyphenated, key};
 
 /// The most other spellings that a warning names.
 const NAMED_MAX: usize = 3;

@@ -6,8 +6,8 @@ use std::str::FromStr;
 use serde::{Deserialize, Serialize};
 
 use crate::list::entry_id::EntryId;
-use crate::subject::slug::Slug;
-use crate::subject::text::{SHORT_MAX_CHARS, short};
+use crate::subjects::subject::slug::Slug;
+use crate::subjects::subject::text::{SHORT_MAX_CHARS, short};
 use crate::violation::Violations;
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]

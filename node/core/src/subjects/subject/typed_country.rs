@@ -67,7 +67,7 @@ pub fn state_name(code: &str) -> Option<&'static str> {
 
 /// Each name with its code.
 fn names() -> impl Iterator<Item = (&'static str, &'static str)> {
-    let regions = include_str!("../../data/names.tsv").lines().filter_map(|line| line.strip_prefix("region\t"));
+    let regions = include_str!("../../../data/names.tsv").lines().filter_map(|line| line.strip_prefix("region\t"));
     let usual = regions.filter_map(|line| line.split_once('\t'));
     let usual = usual.flat_map(|(code, names)| names.split('\t').map(move |name| (name, code)));
     usual.chain([NAMES, OTHER_NAMES, PEOPLES, FRENCH_NAMES].into_iter().flatten().copied())
