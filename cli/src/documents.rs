@@ -3,10 +3,10 @@
 use comity_client::answer::{Released, ViewDocument};
 use comity_core::consolidated_text::ConsolidatedText;
 use comity_core::designation::Designation;
-use comity_core::document::{Attribution, Collected, CustodyEvent, Document, Purpose, ReadBody, SourcesBody};
 use comity_core::edtf::PartialDate;
-use comity_core::marking::Marking;
-use comity_core::proposal::{IncidentMention, Proposal, PublicPart, Source, SubjectEvent};
+use comity_core::records::document::{Attribution, Collected, CustodyEvent, Document, Purpose, ReadBody, SourcesBody};
+use comity_core::records::marking::Marking;
+use comity_core::records::proposal::{IncidentMention, Proposal, PublicPart, Source, SubjectEvent};
 use comity_offline::page::Page;
 use comity_offline::subject_page::whole_subject;
 pub(crate) use comity_offline::subject_page::{side_by_side, subject};

@@ -10,8 +10,8 @@ use std::fmt;
 use std::fs::File;
 use std::io::{self, Read};
 
-use comity_core::document::Document;
-use comity_core::proposal::{Proposal, PublicPart};
+use comity_core::records::document::Document;
+use comity_core::records::proposal::{Proposal, PublicPart};
 use comity_core::subjects::subject::{Subject, is_rounded};
 use comity_core::violation::{FieldProblem, Violations};
 use comity_core::{RecordKind, VersionId, canonical};

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use clap::Args;
 use comity_core::Tier;
-use comity_core::marking::{Caveat, Compartment, Handling, Marking};
 use comity_core::members::party_group::PartyOrGroup;
+use comity_core::records::marking::{Caveat, Compartment, Handling, Marking};
 use comity_offline::failure::Failure;
 
 use crate::party_groups::{expand, party_or_group};

@@ -1,10 +1,10 @@
 //! Expands groups of partners such as `@eu` to codes, in options and in documents. The node gets only the codes.
 
 use comity_client::answer::PartyGroups;
-use comity_core::document::Document;
 use comity_core::members::party_group::{
     Expansion, GroupName, InvalidPartyOrGroup, PartyGroup, PartyOrGroup, UnusableGroup,
 };
+use comity_core::records::document::Document;
 use comity_core::{MemberId, RecordKind, VersionId};
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;

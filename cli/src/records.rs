@@ -17,8 +17,8 @@ use comity_client::Node;
 use comity_client::answer::{
     ProposalStatus, Record, RecordChange, RecordFilter, RecordState, ReleasePreview, ShareRequest,
 };
-use comity_core::document::{Document, LinkTarget};
 use comity_core::members::party_group::PartyOrGroup;
+use comity_core::records::document::{Document, LinkTarget};
 use comity_core::{MemberId, RecordId, RecordKind, counted};
 use comity_offline::failure::Failure;
 use comity_offline::member_codes::{banner_in_cell, in_cell, joined};

@@ -2,7 +2,7 @@
 //! thousands of actions.
 
 use comity_core::canonical::Hex32;
-use comity_core::document::Document;
+use comity_core::records::document::Document;
 use comity_core::{MemberId, RecordId, RecordKind, SpiffeId, Tier, Timestamp, VersionId};
 use comity_demo::federation::Federation;
 use comity_store::policies::NewPolicy;

@@ -2,8 +2,8 @@
 
 use comity_client::anchors;
 use comity_core::MemberId;
-use comity_core::document::DocumentVersion;
 use comity_core::members::genesis::Genesis;
+use comity_core::records::document::DocumentVersion;
 use comity_identity::{ConnectorLimits, Credentials, Expectation, MemberConnector, SharedTrust, TrustStore};
 use comity_proto::v1;
 use comity_proto::v1::peer_service_client::PeerServiceClient;

@@ -9,8 +9,8 @@ mod row;
 
 use std::collections::HashMap;
 
-use comity_core::marking::Marking;
-use comity_core::proposal::Proposal;
+use comity_core::records::marking::Marking;
+use comity_core::records::proposal::Proposal;
 use comity_core::subjects::subject::SubjectKind;
 
 use self::cells::{Cells, ReadColumn};

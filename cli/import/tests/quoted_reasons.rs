@@ -9,7 +9,7 @@ use comity_core::Tier;
 use comity_core::citation::citation;
 use comity_core::designation::Designation;
 use comity_core::gaps::draft;
-use comity_core::marking::Marking;
+use comity_core::records::marking::Marking;
 use comity_core::same_subject::{Groups, Profile};
 use comity_core::scope::Scope;
 use comity_import::{Format, Hints, Progress, read_with};

@@ -20,7 +20,7 @@ mod sums;
 mod sums_format;
 mod words;
 
-pub use comity_core::bag::PayloadFile;
+pub use comity_core::records::bag::PayloadFile;
 
 pub use self::delivery::Delivery;
 pub use self::error::IntakeError;

@@ -5,7 +5,7 @@ use std::fs::{self, File};
 use std::io::{self, Write as _};
 use std::path::{Path, PathBuf};
 
-use comity_core::bag::{PayloadFile, in_one_line, tag_files};
+use comity_core::records::bag::{PayloadFile, in_one_line, tag_files};
 use comity_system::file::{folder_of, rename};
 use comity_system::fs::sync_file_system;
 use tempfile::TempDir;

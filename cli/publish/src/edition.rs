@@ -6,7 +6,7 @@ use comity_core::consolidated_text::ConsolidatedText;
 use comity_core::edtf::PartialDate;
 use comity_core::export::PublicList;
 use comity_core::list::{EntryId, Measure, MeasureStanding};
-use comity_core::proposal::PublicPart;
+use comity_core::records::proposal::PublicPart;
 use comity_core::subjects::subject::Identifier;
 use comity_core::{MemberId, Timestamp};
 

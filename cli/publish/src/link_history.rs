@@ -8,7 +8,7 @@ use comity_core::consolidated_text::ConsolidatedText;
 use comity_core::entry_graph::only_holder;
 use comity_core::export::{PublicEntry, PublicList};
 use comity_core::list::{EntryId, Mergers, PublishedEvent};
-use comity_core::proposal::PublicPart;
+use comity_core::records::proposal::PublicPart;
 use comity_core::subjects::subject::{Link, SourceRecord, SubjectKind};
 use comity_core::{ftm, sha256};
 

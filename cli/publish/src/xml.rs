@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::io::{self, Write};
 
-use comity_core::proposal::SubjectEvent;
+use comity_core::records::proposal::SubjectEvent;
 use comity_core::subjects::subject::{Address, Name, NameKind, NameQuality, Subject};
 
 use crate::agreement::not_objecting;

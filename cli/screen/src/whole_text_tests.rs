@@ -10,7 +10,7 @@ use comity_core::consolidated_text::{Amendment, ConsolidatedText, Lineage};
 use comity_core::entry_graph::EntryGraph;
 use comity_core::export::{ListExport, PublishedStatus, VerifiedList};
 use comity_core::list::{EntryId, Ground, ListState, Motion};
-use comity_core::proposal::PublicPart;
+use comity_core::records::proposal::PublicPart;
 use comity_core::subjects::subject::{NameKind, NameQuality, Subject};
 use comity_core::testing::{Depth, Federation, History, is_thorough, member};
 use comity_core::{MemberId, Timestamp};

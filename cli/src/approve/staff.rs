@@ -1,6 +1,6 @@
 //! Shows what a table of people changes for each person.
 
-use comity_core::clearance::effects::{EffectiveRights, StaffEffect};
+use comity_core::records::clearance::effects::{EffectiveRights, StaffEffect};
 use comity_offline::page::Page;
 
 pub(super) fn show(page: &mut Page, effects: &[StaffEffect]) {

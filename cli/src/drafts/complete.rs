@@ -8,7 +8,7 @@ use clap::{ArgGroup, Args};
 use comity_client::answer::Draft;
 use comity_core::gaps::{common_grounds, with_statement};
 use comity_core::list::EntryId;
-use comity_core::proposal::{Involvement, Proposal};
+use comity_core::records::proposal::{Involvement, Proposal};
 use comity_offline::failure::Failure;
 use comity_offline::page::clean;
 use comity_system::file::read_bounded;

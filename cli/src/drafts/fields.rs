@@ -1,7 +1,7 @@
 //! Converts between the fields of a proposal and the texts of cells.
 
 use comity_core::edtf::DateRange;
-use comity_core::proposal::Proposal;
+use comity_core::records::proposal::Proposal;
 use comity_core::subjects::subject::{CountryCode, NameKind, SourceRecord};
 use comity_import::spreadsheet::known;
 use comity_import::{Unclear, looks_like_date};

@@ -7,7 +7,7 @@ use comity_client::answer::{Draft, Filtered};
 use comity_client::{CallError, Node};
 use comity_core::RecordId;
 use comity_core::list::EntryId;
-use comity_core::proposal::Proposal;
+use comity_core::records::proposal::Proposal;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 

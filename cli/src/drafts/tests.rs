@@ -1,6 +1,6 @@
 use comity_client::answer::{Draft, DraftWrite, RecordState};
-use comity_core::proposal::{Involvement, Proposal};
 use comity_core::reason::Reason;
+use comity_core::records::proposal::{Involvement, Proposal};
 use comity_core::{RecordId, RecordKind, VersionId};
 use comity_import::spreadsheet::{Field, NewDraft};
 use comity_import::{Grid, Hints};

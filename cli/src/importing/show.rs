@@ -2,9 +2,9 @@
 
 use comity_client::answer::ImportedRecord;
 use comity_core::designation::Designation;
-use comity_core::document::Document;
 use comity_core::gaps;
-use comity_core::marking::Marking;
+use comity_core::records::document::Document;
+use comity_core::records::marking::Marking;
 use comity_core::subjects::subject::SourceRecord;
 use comity_offline::failure::Failure;
 use comity_offline::output::Format;

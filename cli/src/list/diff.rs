@@ -13,7 +13,7 @@ use comity_core::edtf::PartialDate;
 use comity_core::export::{Older, PublicEntry, PublicList, PublishedStatus};
 use comity_core::list::{EntryId, Measure, MeasureId};
 use comity_core::members::genesis::Genesis;
-use comity_core::proposal::PublicPart;
+use comity_core::records::proposal::PublicPart;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use comity_offline::known_voters::{self, ComparedOption};

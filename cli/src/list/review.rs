@@ -5,7 +5,7 @@ use comity_client::Node;
 use comity_client::answer::{Entry, EntryFilter, NewReviewReasons, RequestedSet, Tasks};
 use comity_core::Tier;
 use comity_core::list::{Command, EntryId};
-use comity_core::marking::Compartment;
+use comity_core::records::marking::Compartment;
 use comity_offline::failure::Failure;
 use comity_offline::page::one_line;
 

@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 
 use comity_client::StatusCode;
 use comity_client::answer::Policy;
-use comity_core::clearance::People;
-use comity_core::marking::Compartment;
 use comity_core::reason::Reason;
+use comity_core::records::clearance::People;
+use comity_core::records::marking::Compartment;
 use comity_core::{SpiffeId, Tier};
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;

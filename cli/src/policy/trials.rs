@@ -197,7 +197,7 @@ pub(super) async fn simulate(session: &mut Session<'_>, party: MemberId, file: &
 
 #[cfg(test)]
 mod tests {
-    use comity_core::document::DocumentVersion;
+    use comity_core::records::document::DocumentVersion;
 
     use super::*;
 

@@ -1,7 +1,7 @@
 //! `comity incident`: this member's records of attacks, and those that partners released.
 
 use clap::Subcommand;
-use comity_core::document::LinkTarget;
+use comity_core::records::document::LinkTarget;
 use comity_core::{RecordId, RecordKind};
 use comity_offline::failure::Failure;
 

@@ -2,7 +2,7 @@
 
 use clap::Subcommand;
 use comity_client::answer::Record;
-use comity_core::document::{LinkTarget, Stance};
+use comity_core::records::document::{LinkTarget, Stance};
 use comity_core::{RecordId, RecordKind};
 use comity_offline::failure::Failure;
 

@@ -3,7 +3,7 @@
 use comity_client::Coded;
 use comity_client::answer::{AccessLevel, ProposalStatus, Record, RecordState, ReleasePreview, Share};
 use comity_client::wire::text_or_empty;
-use comity_core::document::Title;
+use comity_core::records::document::Title;
 use comity_offline::page::{Page, Style, clean};
 use serde::Serialize;
 
@@ -120,8 +120,8 @@ mod tests {
 
     #[test]
     fn a_warning_says_whether_a_policy_or_an_old_node_is_the_obstacle() {
-        use comity_core::document::DocumentVersion;
         use comity_core::obstacle::Obstacle;
+        use comity_core::records::document::DocumentVersion;
         let (party, record) = ("DE".parse().unwrap(), "FR-O-8K3M9QXT2V4N6R7W".parse().unwrap());
         let warning = |obstacle: Obstacle| {
             let obstacle = Some(Coded { english: obstacle.to_string(), code: Some(obstacle) });

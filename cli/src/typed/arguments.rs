@@ -6,13 +6,13 @@ use std::str::FromStr;
 
 use clap::{Arg, Command};
 use comity_core::canonical::Hex32;
-use comity_core::document::Stance;
 use comity_core::dsse::PublicKey;
 use comity_core::edtf::{DateRange, PartialDate};
 use comity_core::gaps::GapId;
 use comity_core::list::{CommandId, EntryId, Ground, Measure};
-use comity_core::marking::Compartment;
 use comity_core::members::rule::{BallotKind, Rule};
+use comity_core::records::document::Stance;
+use comity_core::records::marking::Compartment;
 use comity_core::subjects::subject::{CountryCode, InvalidSourceRecord, Slug, SourceRecord};
 use comity_core::{MemberId, RecordId, RecordKind, Role, Tier, Timestamp, VersionId};
 use comity_import::{text, typed_date};
@@ -191,8 +191,8 @@ mod tests {
         assert_eq!(date("2026\u{2011}02\u{2011}03"), "2026-02-03".parse());
         let kinds = ["travel-ban", "travel_ban", "no-kind"].map(|kind| measure_kind(kind.parse().unwrap()).to_string());
         assert_eq!(kinds, ["travel_ban", "travel_ban", "no-kind"]);
-        assert_eq!(word("RESTRICTED"), Ok(comity_core::marking::Tier::Restricted));
-        assert_eq!(word("Top Secret"), Ok(comity_core::marking::Tier::TopSecret));
+        assert_eq!(word("RESTRICTED"), Ok(comity_core::records::marking::Tier::Restricted));
+        assert_eq!(word("Top Secret"), Ok(comity_core::records::marking::Tier::TopSecret));
         assert!(word::<comity_core::RecordId>("FR-P-8").is_err());
     }
 }

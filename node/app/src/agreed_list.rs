@@ -27,7 +27,7 @@ use comity_core::consolidated_text::{ConsolidatedText, Lineage};
 use comity_core::entry_graph::EntryGraph;
 use comity_core::list::{Entry, EntryId, LaterAnnulment};
 use comity_core::members::genesis::Genesis;
-use comity_core::proposal::PublicPart;
+use comity_core::records::proposal::PublicPart;
 use comity_core::same_subject::KnownNames;
 use comity_core::subjects::attack::KnownAttacks;
 use comity_core::{KnownSync, MemberId, Timestamp};

@@ -47,8 +47,8 @@ pub(crate) mod wording;
 use comity_consensus::{Consensus, MissingSegment};
 use comity_core::access::AccessedResource;
 use comity_core::list::{Ballot, BallotId, PublicText, Refusal};
-use comity_core::proposal::PublicPart;
 use comity_core::reason::Reason;
+use comity_core::records::proposal::PublicPart;
 use comity_core::{Envelope, FieldProblem, KnownSync, MemberId, Timestamp};
 use comity_store::NationalStore;
 

@@ -9,7 +9,7 @@ mod replies;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::document::{Inquiry, LinkTarget, ReadBody};
+use comity_core::records::document::{Inquiry, LinkTarget, ReadBody};
 use comity_core::{KnownSync, MemberId, RecordId, RecordKind, SpiffeId, Timestamp};
 use comity_store::NationalStore;
 use jiff::civil::Date;

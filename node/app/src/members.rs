@@ -9,11 +9,11 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use comity_consensus::{Consensus, History, Timing};
-use comity_core::document::DocumentVersion;
 use comity_core::dsse::PublicKey;
 use comity_core::members::genesis::{Genesis, RosterMember};
 use comity_core::members::roster::{MemberState, Roster};
 use comity_core::members::rule::Rules;
+use comity_core::records::document::DocumentVersion;
 use comity_core::release::Party;
 use comity_core::warning::Warning;
 use comity_core::{KnownSync, MemberId, Role, SpiffeId, Timestamp, TrustDomain};

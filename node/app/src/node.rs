@@ -8,10 +8,10 @@ use std::time::Duration;
 
 use comity_consensus::Consensus;
 use comity_consensus::cosign::Cosigner;
-use comity_core::clearance::People;
-use comity_core::marking::equivalence::Equivalences;
 use comity_core::members::genesis::{Genesis, RosterMember};
 use comity_core::reason::Reason;
+use comity_core::records::clearance::People;
+use comity_core::records::marking::equivalence::Equivalences;
 use comity_core::{KnownSync, SpiffeId, Timestamp};
 use comity_policy::Policies as PolicySet;
 use comity_store::request_id::RequestKind;

@@ -10,9 +10,11 @@ use std::cmp::Reverse;
 
 use comity_core::action::RecordAction;
 use comity_core::canonical::Hex32;
-use comity_core::document::{Document, Grant, GrantDecision, IntendedUse, Purpose, ReadBody, Request, answer_marking};
-use comity_core::marking::Handling;
 use comity_core::reason::Reason;
+use comity_core::records::document::{
+    Document, Grant, GrantDecision, IntendedUse, Purpose, ReadBody, Request, answer_marking,
+};
+use comity_core::records::marking::Handling;
 use comity_core::release::Share;
 use comity_core::{
     FieldProblem, KnownSync, Marking, MemberId, RecordId, RecordKind, SpiffeId, Timestamp, VersionId, Violations,

@@ -5,11 +5,11 @@ mod work;
 
 use std::collections::BTreeMap;
 
-use comity_core::document::LinkTarget;
 use comity_core::gaps::GapId;
 use comity_core::holdings::{Ended, Place, Searched, inventory};
 use comity_core::list::{BallotState, CaseId, EntryId, EntryStatus};
-use comity_core::mentioned_ids::mentioned_ids;
+use comity_core::records::document::LinkTarget;
+use comity_core::records::mentioned_ids::mentioned_ids;
 use comity_core::{SpiffeId, canonical};
 use comity_names::{Fit, NameSearch};
 

@@ -46,10 +46,10 @@ pub(crate) mod waiting_document;
 
 use comity_consensus::Consensus;
 use comity_core::action::CommandAction;
-use comity_core::document::{Document, check_answer};
 use comity_core::list::{BallotId, BallotState};
-use comity_core::proposal::SubjectEvent;
 use comity_core::reason::Reason;
+use comity_core::records::document::{Document, check_answer};
+use comity_core::records::proposal::SubjectEvent;
 use comity_core::{FieldProblem, KnownSync, Marking, RecordId, RecordKind, SpiffeId, VersionId, Violations};
 use comity_store::NationalStore;
 use comity_store::copies::StoredCopy;
@@ -166,7 +166,7 @@ impl Records {
             violations.push("marking.national", FieldProblem::TierTooLow { tier: counts_as }.explained(problem));
         }
         if let Some(lacking) = self.policies.clearance(author).lacks(counts_as, marking) {
-            use comity_core::clearance::Lacking;
+            use comity_core::records::clearance::Lacking;
             violations.push(
                 match lacking {
                     Lacking::Tier => "marking.tier",

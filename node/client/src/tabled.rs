@@ -2,7 +2,7 @@
 
 use comity_core::canonical::{self, Hex32, InvalidJson};
 use comity_core::list::{BallotId, Command, Motion, PublicText, Statement, Table};
-use comity_core::proposal::PublicPart;
+use comity_core::records::proposal::PublicPart;
 use comity_core::{MemberId, RecordId, Violations, sha256};
 use comity_identity::certificate::fingerprint;
 use comity_proto::v1;

@@ -6,8 +6,8 @@ use comity_client::answer::{Approval, Titles};
 use comity_client::signing::ToSign;
 use comity_client::{Node, TabledText};
 use comity_core::action::{Act, ActKind, BatchKind};
-use comity_core::document::{GrantDecision, Stance, Title};
 use comity_core::list::{Choice, Command, Measure, Motion};
+use comity_core::records::document::{GrantDecision, Stance, Title};
 use comity_core::{MemberId, RecordId, RecordKind};
 
 use crate::language::Language;

@@ -2,7 +2,7 @@
 
 use comity_core::consolidated_text::{ConsolidatedText, Detail, MergedDetail};
 use comity_core::entry_graph::{Period, Relation};
-use comity_core::proposal::{
+use comity_core::records::proposal::{
     IncidentMention, MeasureSought, Proposal, ProposalRead, PublicPart, Source, SubjectEvent, Translation,
 };
 use comity_core::subjects::subject::{

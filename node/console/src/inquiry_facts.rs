@@ -1,7 +1,7 @@
 //! The content of a request for assistance, for its own page and for approvers.
 
 use comity_core::MemberId;
-use comity_core::document::Inquiry;
+use comity_core::records::document::Inquiry;
 
 use crate::case::incident_cell;
 use crate::language::{Language, capitalised};

@@ -3,7 +3,7 @@
 use comity_client::Coded;
 use comity_client::answer::Record;
 use comity_core::MemberId;
-use comity_core::document::{ReadBody, Stance, Title};
+use comity_core::records::document::{ReadBody, Stance, Title};
 
 use crate::language::Language;
 use crate::texts::{fill, texts};

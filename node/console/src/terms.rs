@@ -56,9 +56,9 @@ impl Language {
 #[cfg(test)]
 mod tests {
     use comity_core::list::{Ground, Measure};
-    use comity_core::marking::Tier;
     use comity_core::members::rule::BallotKind;
-    use comity_core::proposal::Involvement;
+    use comity_core::records::marking::Tier;
+    use comity_core::records::proposal::Involvement;
 
     use super::*;
 

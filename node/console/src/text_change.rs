@@ -4,7 +4,7 @@
 use std::collections::HashSet;
 
 use comity_core::consolidated_text::Amendment;
-use comity_core::proposal::PublicPart;
+use comity_core::records::proposal::PublicPart;
 use comity_core::sentences::sentences;
 
 use crate::case::{self, Case};

@@ -1,6 +1,6 @@
 //! Names parts of an entry's text within a sentence.
 
-use comity_core::proposal::lost::Parts;
+use comity_core::records::proposal::lost::Parts;
 
 use crate::language::Language;
 use crate::texts::texts;

@@ -3,7 +3,7 @@
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 use comity_core::list::EntryId;
-use comity_core::proposal::IncidentMention;
+use comity_core::records::proposal::IncidentMention;
 use tokio::sync::{mpsc, oneshot};
 
 #[derive(Debug, Clone)]

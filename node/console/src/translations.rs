@@ -2,7 +2,7 @@
 
 use comity_core::approval::CautionCode;
 use comity_core::list::EntryId;
-use comity_core::proposal::{PublicPart, Translation};
+use comity_core::records::proposal::{PublicPart, Translation};
 
 use crate::case::{Case, translation_label};
 use crate::problem::Problem;

@@ -25,7 +25,7 @@ use crate::canonical::{self, Hex32, InvalidJson};
 use crate::members::member::MemberId;
 use crate::members::spiffe::SpiffeId;
 use crate::merkle;
-use crate::record::{RecordId, VersionId};
+use crate::records::record::{RecordId, VersionId};
 use crate::release::HardRule;
 use crate::timestamp::Timestamp;
 

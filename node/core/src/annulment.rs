@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use crate::document::LinkTarget;
 use crate::list::{Delisting, EntryId, ListState, entry_of_ballot};
+use crate::records::document::LinkTarget;
 
 /// The [origins](crate::list::origins) of all annulled entries, each with its annulment.
 pub fn annulled_origins(list: &ListState) -> BTreeMap<LinkTarget, Delisting> {

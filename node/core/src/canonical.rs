@@ -269,7 +269,9 @@ mod tests {
 
     #[test]
     fn a_problem_has_the_place_that_serde_path_to_error_finds() {
-        assert_places_are_those_of_the_library::<crate::proposal::Proposal>(crate::hostile_tests::PROPOSAL.as_bytes());
+        assert_places_are_those_of_the_library::<crate::records::proposal::Proposal>(
+            crate::hostile_tests::PROPOSAL.as_bytes(),
+        );
         assert_places_are_those_of_the_library::<Plain>(
             br#"{"items":["Unit",{"Unit":null},{"New":1},{"Tuple":[2,"x"]},{"Struct":{"size":3}},{"Maybe":{"items":["Unit"],"number":1}}],"number":-3}"#,
         );

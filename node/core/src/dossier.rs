@@ -9,9 +9,9 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 pub use self::differences::{Difference, Differences};
-use crate::clearance::Clearance;
-use crate::document::IntendedUse;
 use crate::list::{EntryId, Ground, PublishedEvent};
+use crate::records::clearance::Clearance;
+use crate::records::document::IntendedUse;
 use crate::subjects::subject::{Subject, check_text};
 use crate::{RecordId, Timestamp, VersionId, Violations};
 

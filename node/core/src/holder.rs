@@ -1,7 +1,7 @@
 //! Who has a record of this member. That follows from what was sent and acknowledged, never from today's policy.
 
 use crate::members::member::MemberId;
-use crate::record::VersionId;
+use crate::records::record::VersionId;
 use crate::release::ReleaseLevel;
 use crate::timestamp::Timestamp;
 

@@ -14,8 +14,8 @@ use crate::export::ListExport;
 use crate::list::{Choice, ListState, PublicText, Submission, check_accepted};
 use crate::members::genesis::Genesis;
 use crate::merkle;
-use crate::proposal::{Proposal, PublicPart};
-use crate::record::{RecordId, RecordKind, VersionId};
+use crate::records::proposal::{Proposal, PublicPart};
+use crate::records::record::{RecordId, RecordKind, VersionId};
 use crate::release::ReleaseLevel;
 use crate::testing::{Depth, Federation, History, MemberKeys, member, public_text};
 use crate::view::{Change, PAGE_TYPE, PageItem, PageStatement, SealedItem, Views, verify_page};
@@ -228,7 +228,7 @@ proptest! {
         let key = &federation.keys(member("FR")).node;
         let record = RecordId::new(member("FR"), RecordKind::Proposal, [1; 10]);
         let proposal = Proposal::from_json(PROPOSAL.as_bytes()).unwrap();
-        let document = crate::document::Document::Proposal(Box::new(proposal));
+        let document = crate::records::document::Document::Proposal(Box::new(proposal));
         let views = Views::of(record, VersionId::new([2; 16]), &document, [Hex32([3; 32]), Hex32([4; 32])]);
         let items = [Change::Upsert(views.up_to(ReleaseLevel::ReadSources, document.marking(), None, Vec::new())), Change::Retract];
         let mut sealed: Vec<SealedItem> = items

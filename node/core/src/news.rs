@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use crate::list::{BallotId, BallotState, Delisting, EntryId, EntryStatus, ListState, Motion};
 use crate::members::member::MemberId;
-use crate::record::RecordId;
+use crate::records::record::RecordId;
 use crate::timestamp::Timestamp;
 
 /// For how long an event is news.

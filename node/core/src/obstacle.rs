@@ -4,11 +4,11 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use crate::document_version::DocumentVersion;
-use crate::marking::Tier;
 use crate::members::member::MemberId;
 use crate::no_access::{NoAccess, PAUSED};
-use crate::record::RecordId;
+use crate::records::document_version::DocumentVersion;
+use crate::records::marking::Tier;
+use crate::records::record::RecordId;
 use crate::release::ReleaseLevel;
 use crate::timestamp::Timestamp;
 

@@ -12,7 +12,7 @@ use crate::list::{BallotId, BallotOutcome, Choice, EntryId, MeasureId};
 use crate::members::member::MemberId;
 use crate::no_access::NoAccess;
 use crate::reason::Reason;
-use crate::record::{RecordId, VersionId};
+use crate::records::record::{RecordId, VersionId};
 use crate::timestamp::Timestamp;
 
 crate::code::codes! {

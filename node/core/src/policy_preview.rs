@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::canonical::Hex32;
 use crate::members::member::MemberId;
-use crate::record::RecordId;
+use crate::records::record::RecordId;
 use crate::release::ReleaseLevel;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use crate::canonical::{self, Hex32};
 use crate::dsse::Envelope;
 use crate::members::member::MemberId;
-use crate::record::RecordId;
+use crate::records::record::RecordId;
 use crate::timestamp::Timestamp;
 use crate::view::RefusedPage;
 

@@ -2,10 +2,10 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::document_version::DocumentVersion;
-use crate::marking::{Marking, Tier};
 use crate::members::member::MemberId;
-use crate::record::{RecordId, RecordKind};
+use crate::records::document_version::DocumentVersion;
+use crate::records::marking::{Marking, Tier};
+use crate::records::record::{RecordId, RecordKind};
 use crate::timestamp::Timestamp;
 
 /// How much of a record a party may have. Each level adds a document.

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::code::{Code as _, RawCode};
 use crate::members::member::MemberId;
 use crate::obstacle::Obstacle;
-use crate::record::RecordId;
+use crate::records::record::RecordId;
 use crate::release::ReleaseLevel;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -27,12 +27,12 @@ use crate::dsse::PublicKey;
 use crate::list::{
     AttestTime, BallotId, Choice, Command, CommandId, ListState, Motion, PublicText, Submission, Table, Vote, Withdraw,
 };
-use crate::marking::Tier;
 use crate::members::genesis::{Genesis, GenesisDocument, RosterMember};
 use crate::members::member::MemberId;
 use crate::members::rule::{Rule, Rules};
-use crate::proposal::PublicPart;
-use crate::record::{RecordId, RecordKind};
+use crate::records::marking::Tier;
+use crate::records::proposal::PublicPart;
+use crate::records::record::{RecordId, RecordKind};
 use crate::timestamp::Timestamp;
 
 /// The private keys of one member.

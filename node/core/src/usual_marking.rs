@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::marking::{Caveat, Compartment, Marking, Tier};
+use crate::records::marking::{Caveat, Compartment, Marking, Tier};
 
 #[derive(Debug, Clone)]
 pub struct UsualMarking {

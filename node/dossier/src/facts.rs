@@ -3,13 +3,13 @@
 use comity_core::citation::{citation, official_number};
 use comity_core::code::ToArgument;
 use comity_core::consolidated_text::{Detail, MergedDetail};
-use comity_core::document::{CustodyEvent, ReadBody, SourcesBody};
 use comity_core::edtf::PartialDate;
 use comity_core::entry_graph::Tie;
 use comity_core::list::Measure;
-use comity_core::marking::Handling;
 use comity_core::members::contact::Contact;
-use comity_core::proposal::{Involvement, PublicPart, Reliability, SubjectEvent};
+use comity_core::records::document::{CustodyEvent, ReadBody, SourcesBody};
+use comity_core::records::marking::Handling;
+use comity_core::records::proposal::{Involvement, PublicPart, Reliability, SubjectEvent};
 use comity_core::subjects::subject::{Identifier, Name, NameKind, NameQuality, SourceRecord, Subject, state_name};
 use comity_core::{MemberId, Timestamp};
 use serde_json::{Value, json};

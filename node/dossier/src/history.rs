@@ -8,7 +8,7 @@ use comity_core::export::{ListExport, PublicList};
 use comity_core::list::{Authority, EntryId, Mergers, Publication, PublishedEvent, Statement};
 use comity_core::members::contact::Contact;
 use comity_core::members::genesis::Genesis;
-use comity_core::proposal::PublicPart;
+use comity_core::records::proposal::PublicPart;
 use comity_core::subjects::subject::Link;
 use comity_core::{MemberId, Timestamp, canonical};
 

@@ -3,11 +3,11 @@
 use askama::Template;
 use comity_core::consolidated_text::MergedDetail;
 use comity_core::csv::{guarded, row};
-use comity_core::document::IntendedUse;
 use comity_core::entry_graph::Tie;
 use comity_core::export::ListDigest;
 use comity_core::list::{AttachedMeasure, Publication};
 use comity_core::members::genesis::Genesis;
+use comity_core::records::document::IntendedUse;
 
 use crate::contents::{Cover, EntryFacts};
 use crate::decisions;

@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use comity_core::canonical::Hex32;
-use comity_core::document::{Document, IntendedUse};
 use comity_core::dossier::{Addressee, Chosen, Selection};
 use comity_core::entry_graph::EntryGraph;
 use comity_core::export::VerifiedList;
 use comity_core::list::{EntryId, Ground, Motion, Publication};
 use comity_core::members::contact::Contact;
+use comity_core::records::document::{Document, IntendedUse};
 use comity_core::testing::{Depth, Federation, History};
 use comity_core::{MemberId, RecordKind, VersionId, sha256};
 use serde_json::{Value, json};
@@ -26,7 +26,7 @@ pub(super) fn text(name: &str, commands: &[&EntryId]) -> Vec<u8> {
     let names = json!([{ "full": name, "kind": "primary" }]);
     let subject = json!({ "kind": "person", "names": names, "nationalities": ["SY"], "links": links });
     let part = json!({ "subject": subject, "statement_of_case": "Took part.", "involvement": ["uses"] });
-    comity_core::canonical::to_vec(&serde_json::from_value::<comity_core::proposal::PublicPart>(part).unwrap())
+    comity_core::canonical::to_vec(&serde_json::from_value::<comity_core::records::proposal::PublicPart>(part).unwrap())
 }
 
 pub(super) fn proven(history: &History) -> VerifiedList {

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Cursor, Write as _};
 
-use comity_core::bag::{PayloadFile, tag_files};
+use comity_core::records::bag::{PayloadFile, tag_files};
 use unicode_normalization::UnicodeNormalization as _;
 use zip::write::SimpleFileOptions;
 use zip::{ZipArchive, ZipWriter};
@@ -157,7 +157,7 @@ fn escapes(name: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use comity_core::bag::tag_unlike_a_new_bags;
+    use comity_core::records::bag::tag_unlike_a_new_bags;
 
     use super::*;
 

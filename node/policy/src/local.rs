@@ -1,6 +1,6 @@
 //! The decision for the node's own people.
 
-use comity_core::clearance::{Clearance, Lacking};
+use comity_core::records::clearance::{Clearance, Lacking};
 use comity_core::release::{HardRule, RecordHeader, ReleaseLevel};
 use comity_core::{MemberId, Role, Timestamp};
 

@@ -111,7 +111,7 @@ fn set<'a>(values: impl Iterator<Item = &'a str>) -> RestrictedExpression {
 
 #[cfg(test)]
 mod tests {
-    use comity_core::document::DocumentVersion;
+    use comity_core::records::document::DocumentVersion;
     use comity_core::release::PartyStatus;
     use comity_core::{Marking, RecordId, RecordKind};
 
@@ -145,7 +145,7 @@ mod tests {
             document_version: DocumentVersion::CURRENT,
         };
         let mut marking = Marking::originator_only(Tier::Secret);
-        marking.caveats.insert(comity_core::marking::Caveat::Orcon);
+        marking.caveats.insert(comity_core::records::marking::Caveat::Orcon);
         marking.compartments.insert("TIGER".parse().unwrap());
         marking.releasable_to.insert(de);
         for (marking, onward) in [(Marking::originator_only(Tier::Public), false), (marking, true)] {

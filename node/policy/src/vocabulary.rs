@@ -3,7 +3,7 @@
 //! For Cedar, `resource.kind` is any text. So `forbid … when { resource.kind == "propsal" }` is valid and never forbids anything. This
 //! module checks each text that is compared with such an attribute.
 
-use comity_core::marking::{Caveat, Compartment, Handling};
+use comity_core::records::marking::{Caveat, Compartment, Handling};
 use comity_core::{MemberId, RecordKind};
 use serde_json::Value;
 

@@ -4,7 +4,7 @@ use std::str::FromStr;
 
 use comity_core::Timestamp;
 use comity_core::canonical::{self, Hex32};
-use comity_core::document::DocumentVersion;
+use comity_core::records::document::DocumentVersion;
 use comity_core::release::ReleaseLevel;
 
 use crate::error::StoreError;

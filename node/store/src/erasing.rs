@@ -6,10 +6,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::canonical::{self, Hex32};
-use comity_core::document::{Document, Recall};
 use comity_core::erased_record::{ERASED_TEXT, ErasedRecord};
 use comity_core::gaps::GapId;
-use comity_core::marking::{Marking, Tier};
+use comity_core::records::document::{Document, Recall};
+use comity_core::records::marking::{Marking, Tier};
 use comity_core::share_row::ShareEvent;
 use comity_core::{RecordId, SpiffeId, Timestamp, VersionId};
 

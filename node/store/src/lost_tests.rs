@@ -1,5 +1,5 @@
 use comity_core::canonical::Hex32;
-use comity_core::document::Document;
+use comity_core::records::document::Document;
 use comity_core::release::ReleaseLevel;
 use comity_core::share_terms::ShareTerms;
 use comity_core::{RecordKind, VersionId};

@@ -9,8 +9,8 @@ pub(crate) mod reasons;
 pub(crate) mod received;
 mod types;
 
-use comity_core::document::Document;
 use comity_core::recall::Answer;
+use comity_core::records::document::Document;
 use comity_core::share_row::ShareEvent;
 use comity_core::{MemberId, RecordId, Timestamp};
 

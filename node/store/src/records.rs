@@ -15,7 +15,7 @@ pub mod untabled;
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::canonical::Hex32;
-use comity_core::document::{Document, LinkTarget};
+use comity_core::records::document::{Document, LinkTarget};
 use comity_core::share_row::ShareEvent;
 use comity_core::share_terms::ShareTerms;
 use comity_core::{MemberId, RecordId, RecordKind, Timestamp, VersionId};

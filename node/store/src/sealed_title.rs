@@ -1,7 +1,7 @@
 //! The column `title` of own records and of copies.
 
 use comity_core::RecordId;
-use comity_core::document::{Document, Title};
+use comity_core::records::document::{Document, Title};
 
 use crate::database::Connection;
 use crate::error::StoreError;

@@ -4,9 +4,9 @@
 use crate::support::{PATIENCE, Setup};
 use comity_cli::Exit;
 use comity_core::canonical::Hex32;
-use comity_core::document::Document;
 use comity_core::dsse::Envelope;
 use comity_core::recall::{RecallStatement, sign_recall};
+use comity_core::records::document::Document;
 use comity_core::release::ReleaseLevel;
 use comity_core::view::{Change, PageItem, PageStatement, SealedItem, Views, sign_page, verify_receipt};
 use comity_core::{MemberId, RecordId, RecordKind, Role, VersionId, merkle};

@@ -199,7 +199,7 @@ pub(super) fn evidence(title: &str, proposal: &str, partners: &[&str]) -> Value 
 
 #[cfg(test)]
 mod tests {
-    use comity_core::proposal::Proposal;
+    use comity_core::records::proposal::Proposal;
 
     use super::*;
 

@@ -2,7 +2,7 @@
 
 use comity_core::edtf::DateRange;
 use comity_core::list::Measure;
-use comity_core::proposal::{Involvement, MeasureSought};
+use comity_core::records::proposal::{Involvement, MeasureSought};
 use comity_core::subjects::subject::{CountryCode, Identifier, Slug, SubjectKind, is_rounded};
 
 use super::field::{ColumnField as _, Field};

@@ -1,7 +1,7 @@
 //! Applies a row to the draft that an earlier import made of it.
 
 use comity_core::gaps::{common_grounds, with_statement};
-use comity_core::proposal::Proposal;
+use comity_core::records::proposal::Proposal;
 use comity_core::subjects::subject::{Address, Identifier, Name, NameKind};
 
 use super::field::Field;

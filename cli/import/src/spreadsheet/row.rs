@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::marking::Marking;
-use comity_core::proposal::{Proposal, PublicPart, Source};
+use comity_core::records::marking::Marking;
+use comity_core::records::proposal::{Proposal, PublicPart, Source};
 use comity_core::subjects::subject::{Address, Name, NameKind, NameQuality, Subject, SubjectKind};
 use comity_core::{canonical, sha256};
 

@@ -2,7 +2,7 @@
 
 use comity_core::entry_graph::{End, Held, Tie};
 use comity_core::list::EntryId;
-use comity_core::proposal::IncidentMention;
+use comity_core::records::proposal::IncidentMention;
 use comity_core::subjects::attack::{ChainOfCommand, ChainRow};
 
 use super::facts::{Fact, Facts, Value};

@@ -3,7 +3,7 @@
 use askama::Template;
 use comity_core::export::{PublicEntry, PublishedStatus};
 use comity_core::list::{EntryId, PublishedEvent};
-use comity_core::proposal::SubjectEvent;
+use comity_core::records::proposal::SubjectEvent;
 
 use super::contact::{Addressee, addressees};
 use super::facts::{Fact, Facts, Value};

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use comity_core::export::{PublicEntry, PublishedStatus};
-use comity_core::proposal::PublicPart;
+use comity_core::records::proposal::PublicPart;
 
 use crate::proven::Proven;
 

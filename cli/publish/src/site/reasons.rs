@@ -1,6 +1,6 @@
 //! The part of an entry's page that says why it is listed, and what has happened in court.
 
-use comity_core::proposal::{IncidentMention, PublicPart, SubjectEvent};
+use comity_core::records::proposal::{IncidentMention, PublicPart, SubjectEvent};
 use comity_core::subjects::attack;
 
 use super::facts::{Fact, Facts, Value};

@@ -8,7 +8,7 @@ use comity_core::consolidated_text::ConsolidatedText;
 use comity_core::entry_graph::{EntryGraph, LinkTargetStatus, LinkedText};
 use comity_core::export::{PublicEntry, PublishedStatus};
 use comity_core::list::{EntryId, PublishedEvent};
-use comity_core::proposal::PublicPart;
+use comity_core::records::proposal::PublicPart;
 use comity_core::subjects::attack;
 use comity_core::subjects::subject::{CountryCode, SourceRecord};
 use comity_core::{MemberId, Timestamp};

@@ -130,7 +130,7 @@ pub(super) fn order_of(name: &str) -> String {
 #[cfg(test)]
 mod tests {
     use comity_core::list::{Ground, Measure};
-    use comity_core::proposal::Involvement;
+    use comity_core::records::proposal::Involvement;
     use comity_core::subjects::subject::country_codes;
 
     use super::*;

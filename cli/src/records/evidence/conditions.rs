@@ -3,7 +3,7 @@
 use clap::Args;
 use comity_client::answer::Record;
 use comity_core::RecordId;
-use comity_core::conditions::ConditionChange;
+use comity_core::records::conditions::ConditionChange;
 use comity_offline::failure::Failure;
 use comity_offline::member_codes;
 use comity_offline::page::Page;

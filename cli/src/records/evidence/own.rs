@@ -1,7 +1,7 @@
 //! What only the originator of an evidence reference has.
 
 use comity_client::answer::Record;
-use comity_core::document::{Document, Evidence};
+use comity_core::records::document::{Document, Evidence};
 use comity_core::{RecordId, RecordKind};
 use comity_offline::failure::Failure;
 

@@ -5,9 +5,9 @@ use comity_app::{
     ShownRecord,
 };
 use comity_core::access::AccessedResource;
-use comity_core::document::Purpose;
 use comity_core::holder::Holder;
 use comity_core::no_access::NoAccess;
+use comity_core::records::document::Purpose;
 use comity_core::release::ReleaseLevel;
 use comity_core::release_preview::ReleasePreview;
 use comity_core::share_terms::ShareTerms;

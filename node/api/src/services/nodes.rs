@@ -6,7 +6,7 @@ use comity_app::{Node, ServingState, Unanswered};
 use comity_core::access::AccessedResource;
 use comity_core::code::Code as _;
 use comity_core::disk_usage::DiskUsage;
-use comity_core::document::DocumentVersion;
+use comity_core::records::document::DocumentVersion;
 use comity_core::warning::Warning;
 use comity_core::{FieldProblem, Role, Timestamp};
 use comity_proto::v1;

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use comity_app::{AppError, LossNotice, NextPage, Page};
 use comity_core::access::{self, AccessRecord, AccessedResource, ExchangedPage};
-use comity_core::document::DocumentVersion;
+use comity_core::records::document::DocumentVersion;
 use comity_core::{FieldProblem, MemberId};
 use comity_proto::v1;
 use comity_proto::v1::exchange_request::Message as Asked;

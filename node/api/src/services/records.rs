@@ -7,10 +7,10 @@ use std::sync::Arc;
 
 use comity_app::{ApprovalRequest, Author, IfShared, Node, Origin, RecordFilter, ShownRecord, Withdrawal};
 use comity_core::access::AccessedResource;
-use comity_core::conditions::ConditionChange;
-use comity_core::document::LinkTarget;
-use comity_core::document::Stance;
 use comity_core::list::EntryId;
+use comity_core::records::conditions::ConditionChange;
+use comity_core::records::document::LinkTarget;
+use comity_core::records::document::Stance;
 use comity_core::{FieldProblem, MemberId, RecordId, RecordKind, SpiffeId, Timestamp, VersionId};
 use comity_proto::v1;
 use tokio::sync::oneshot;

@@ -2,7 +2,7 @@
 
 use comity_app::NewGrant;
 use comity_core::access::AccessedResource;
-use comity_core::document::{GrantDecision, Purpose};
+use comity_core::records::document::{GrantDecision, Purpose};
 use comity_proto::v1;
 use tonic::{Request, Response, Status};
 

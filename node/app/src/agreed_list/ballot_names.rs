@@ -5,7 +5,7 @@ use std::collections::{HashMap, HashSet};
 use comity_consensus::Consensus;
 use comity_core::canonical::Hex32;
 use comity_core::list::BallotId;
-use comity_core::proposal::PublicPart;
+use comity_core::records::proposal::PublicPart;
 use comity_core::same_subject::{NameBearers, NameForms};
 use tokio::sync::Mutex;
 

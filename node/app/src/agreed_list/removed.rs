@@ -4,7 +4,7 @@ use comity_core::canonical::{self, Hex32};
 use comity_core::entry_graph::EntryGraph;
 use comity_core::gaps::{Removed, RemovedDigests};
 use comity_core::list::EntryId;
-use comity_core::proposal::PublicPart;
+use comity_core::records::proposal::PublicPart;
 use comity_store::notes::{NoteKind, StoredNote};
 
 use crate::agreed_list::AgreedList;

@@ -2,7 +2,7 @@
 
 use comity_core::canonical;
 use comity_core::list::{EntryId, PublicText};
-use comity_core::proposal::PublicPart;
+use comity_core::records::proposal::PublicPart;
 use comity_core::same_subject::{SubjectDigests, SuppressionList};
 use comity_store::notes::{NoteKind, StoredNote};
 

@@ -2,9 +2,9 @@
 
 use comity_core::action::{Act, Action};
 use comity_core::canonical::Hex32;
-use comity_core::document::{Document, Purpose};
 use comity_core::list::entry_of_proposal;
-use comity_core::proposal::PublicPart;
+use comity_core::records::document::{Document, Purpose};
+use comity_core::records::proposal::PublicPart;
 
 use crate::approvals::Approvals;
 use crate::approvals::annulled::is_about_annulled;

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 
 use comity_core::action::{Action, CommandAction, PinsAction, PolicyAction, RecordAction};
 use comity_core::approval::Change;
-use comity_core::clearance::People;
-use comity_core::document::Document;
 use comity_core::list::{BallotId, Motion};
-use comity_core::proposal::PublicPart;
+use comity_core::records::clearance::People;
+use comity_core::records::document::Document;
+use comity_core::records::proposal::PublicPart;
 use comity_core::{MemberId, RecordId, SpiffeId, canonical};
 use comity_store::PAGE_MAX_ROWS;
 use comity_store::policies::PolicyVersion;

@@ -58,7 +58,7 @@ fn unseen(record: RecordId, why: &str) -> Result<(), AppError> {
 mod tests {
     use comity_core::RecordKind;
     use comity_core::code::Code as _;
-    use comity_core::conditions::ConditionChange::{Add, Remove};
+    use comity_core::records::conditions::ConditionChange::{Add, Remove};
     use comity_core::testing::member;
     use serde_json::json;
 

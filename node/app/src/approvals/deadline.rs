@@ -1,8 +1,8 @@
 //! The one deadline of an action: the earliest of its approval, its ballots, and the requests that it sends or answers.
 
 use comity_core::action::{Action, CommandAction};
-use comity_core::document::ReadBody;
 use comity_core::list::{EntryId, ListState, Motion};
+use comity_core::records::document::ReadBody;
 use comity_core::task::Deadline;
 use comity_core::{RecordId, SpiffeId, Timestamp};
 use comity_store::approvals::Approval;

@@ -3,9 +3,9 @@
 use comity_core::access::AccessedResource;
 use comity_core::action::{Action, BatchKind, CommandAction, PolicyAction, RecallAction, RecordAction};
 use comity_core::approval::Details;
-use comity_core::document::Document;
 use comity_core::list::Statement;
-use comity_core::proposal::PublicPart;
+use comity_core::records::document::Document;
+use comity_core::records::proposal::PublicPart;
 use comity_core::view::ViewName;
 use comity_core::{FieldProblem, MemberId, RecordId, Role, SpiffeId, Violations, counted};
 use comity_store::approvals::ApprovalState;

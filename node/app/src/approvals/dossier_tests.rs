@@ -5,11 +5,11 @@ use std::collections::BTreeMap;
 use comity_core::access::{AccessRecord, DeclaredLoss};
 use comity_core::action::{Action, RecordAction};
 use comity_core::canonical::Hex32;
-use comity_core::document::IntendedUse;
 use comity_core::dossier::{Addressee, DossierChange, WhyOmitted};
 use comity_core::erasure::ErasureObstacle;
 use comity_core::list::EntryId;
 use comity_core::reason::Reason;
+use comity_core::records::document::IntendedUse;
 use comity_core::task::Tick;
 use comity_core::testing::member;
 use comity_core::{RecordId, RecordKind, SpiffeId, VersionId};
@@ -120,7 +120,7 @@ async fn a_restricted_exhibit_stays_out_and_is_listed_unless_it_is_named() {
     for marking in [orcon, json!({"tier": "official", "handling": "never"}), json!({"tier": "official"})] {
         restricted.push(create(RecordKind::Evidence, tape(marking, json!([entry]))).await);
     }
-    let condition = comity_core::conditions::ConditionChange::Add("Ask the witness first.".into());
+    let condition = comity_core::records::conditions::ConditionChange::Add("Ask the witness first.".into());
     node.records.change_conditions(&operator(), restricted[3], condition).await.unwrap();
 
     let (exhibits, mut omitted) = exhibits_and_omissions(&node, &entry, &[]).await;
@@ -137,7 +137,7 @@ async fn a_condition_after_the_approval_ends_a_dossier() {
     let (node, entry, tape) = with_evidence().await;
     let approved = ask(&node, &entry).await.unwrap();
     approve(&node, &approved).await.unwrap();
-    let condition = comity_core::conditions::ConditionChange::Add("Never to a prosecutor.".into());
+    let condition = comity_core::records::conditions::ConditionChange::Add("Never to a prosecutor.".into());
     node.records.change_conditions(&operator(), tape, condition).await.unwrap();
     assert_eq!(write(&node, operator(), &approved, |_| ()).await, Err(Reason::ApprovalExpired));
 }

@@ -3,7 +3,7 @@
 use comity_core::action::Action;
 use comity_core::canonical::Hex32;
 use comity_core::list::{Authority, Entry, ListState, Publication, PublishedEvent};
-use comity_core::proposal::Proposal;
+use comity_core::records::proposal::Proposal;
 use comity_core::{RecordId, Timestamp, VersionId};
 use comity_store::approvals::Approval;
 

@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 
 use comity_core::MemberId;
 use comity_core::action::{Action, CommandAction, RecordAction};
-use comity_core::document::GrantDecision;
 use comity_core::list::{Choice, Motion};
-use comity_core::proposal::PublicPart;
+use comity_core::records::document::GrantDecision;
+use comity_core::records::proposal::PublicPart;
 use comity_core::subjects::subject::Link;
 
 use crate::approvals::Approvals;

@@ -2,13 +2,13 @@
 
 use comity_core::action::{CommandAction, KeySignature};
 use comity_core::canonical::Hex32;
-use comity_core::document::DocumentVersion;
 use comity_core::dsse::{Envelope, EnvelopeSignature, pre_authentication_encoding};
 use comity_core::list::{
     Accepted, AttachMeasure, Command, CommandId, EndMeasure, EntryId, ExtendHold, Hold, LiftHold, Motion, Object,
     PublicText, Refusal, Review, Statement, Submission, Table, Vote, Withdraw, check_submission,
 };
 use comity_core::reason::Reason;
+use comity_core::records::document::DocumentVersion;
 use comity_core::view::{Views, commitment};
 use comity_core::{FieldProblem, KeyId, VersionId, Violations, sha256};
 use comity_store::records::StoredRecord;

@@ -9,9 +9,9 @@ use comity_core::approval::CautionCode;
 use comity_core::canonical::Hex32;
 use comity_core::consolidated_text::{Amendment, ConsolidatedText};
 use comity_core::list::{BallotId, EntryId, ListState, Mergers, Motion};
-use comity_core::proposal::PublicPart;
-use comity_core::proposal::lost::Parts;
 use comity_core::reason::Reason;
+use comity_core::records::proposal::PublicPart;
+use comity_core::records::proposal::lost::Parts;
 
 use crate::ballots::Ballots;
 use crate::error::AppError;

@@ -1,9 +1,9 @@
 //! The proposal in a record, and the motion that tables it.
 
 use comity_core::action::CommandAction;
-use comity_core::document::Document;
 use comity_core::list::{EntryId, Motion};
-use comity_core::proposal::Proposal;
+use comity_core::records::document::Document;
+use comity_core::records::proposal::Proposal;
 use comity_core::{Cause, RecordId, Violations};
 use comity_store::records::StoredRecord;
 

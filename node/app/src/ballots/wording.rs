@@ -6,7 +6,7 @@ use comity_core::action::CommandAction;
 use comity_core::approval::CautionCode;
 use comity_core::canonical::Hex32;
 use comity_core::list::{Ballot, BallotState, EntryId, ListState, Measure, Procedure, Statement, entry_of_ballot};
-use comity_core::proposal::PublicPart;
+use comity_core::records::proposal::PublicPart;
 use comity_core::same_subject::{KnownNames, Mention, NameForms};
 use comity_core::{FieldProblem, Violations};
 

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::access::TAKEN_BACK;
-use comity_core::document::LinkTarget;
 use comity_core::no_access::NoAccess;
+use comity_core::records::document::LinkTarget;
 use comity_core::release::{Party, ReleaseLevel};
 use comity_core::{MemberId, RecordId};
 use comity_policy::{Delivery, DeliveryInputs, Level, PartyCopyState};

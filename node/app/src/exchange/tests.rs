@@ -1,8 +1,8 @@
 use comity_core::access::Outcome;
 use comity_core::approval::CautionCode;
-use comity_core::document::DocumentVersion;
 use comity_core::list::Ground;
 use comity_core::obstacle::Obstacle;
+use comity_core::records::document::DocumentVersion;
 use comity_core::release_preview::ReleasePreview;
 use comity_core::testing::member;
 use comity_core::view::{Change, PageItem, ViewName};

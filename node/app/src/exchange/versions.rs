@@ -4,7 +4,7 @@
 //! it. If the partner has the record already, because it went back or the record was changed, it gets a retraction.
 
 use comity_core::MemberId;
-use comity_core::document::DocumentVersion;
+use comity_core::records::document::DocumentVersion;
 use tokio::task::JoinError;
 
 use crate::boxed::boxed;

@@ -6,7 +6,7 @@ use comity_core::approval::CautionCode;
 use comity_core::designation::Designation;
 use comity_core::gaps::{Gap, GapKind, GivenParts, Remedy, draft};
 use comity_core::list::{EntryId, Ground, Measure, Motion};
-use comity_core::proposal::{Involvement, Proposal, PublicPart};
+use comity_core::records::proposal::{Involvement, Proposal, PublicPart};
 use comity_core::subjects::subject::Subject;
 use comity_core::testing::{member, tries};
 use comity_core::{Marking, RecordId, RecordKind, Tier, canonical};

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use comity_core::Violations;
 use comity_core::gaps::{Gap, GapKind, GivenParts, Remedy};
-use comity_core::marking::Marking;
+use comity_core::records::marking::Marking;
 
 use crate::action::Author;
 use crate::boxed::boxed;

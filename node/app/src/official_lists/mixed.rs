@@ -2,8 +2,8 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
-use comity_core::document::{Document, LinkTarget};
 use comity_core::list::Motion;
+use comity_core::records::document::{Document, LinkTarget};
 use comity_core::subjects::subject::{SourceRecord, Subject};
 use comity_core::{RecordId, SpiffeId};
 

@@ -2,12 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::document::Document;
 use comity_core::entry_graph::{EndStatus, EntryGraph};
 use comity_core::gaps::{Gap, GapId, GapKind, History, amend, draft, revise, without_details};
 use comity_core::list::EntryId;
-use comity_core::marking::Marking;
-use comity_core::proposal::Proposal;
+use comity_core::records::document::Document;
+use comity_core::records::marking::Marking;
+use comity_core::records::proposal::Proposal;
 use comity_core::subjects::subject::Link;
 use comity_core::{RecordKind, SpiffeId, Violations, canonical};
 

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use comity_core::action::{Action, CommandAction, RecallAction};
 use comity_core::approval::CautionCode;
-use comity_core::document::{Document, GrantDecision, Purpose};
+use comity_core::records::document::{Document, GrantDecision, Purpose};
 use comity_core::{Marking, MemberId, RecordId, RecordKind, SpiffeId};
 
 use crate::boxed::boxed;

@@ -1,8 +1,8 @@
 //! Plans a grant or a refusal: the record that says it, and the shares that go with that.
 
-use comity_core::document::{Document, Grant, GrantDecision};
 use comity_core::outcome::Outcome;
 use comity_core::reason::Reason;
+use comity_core::records::document::{Document, Grant, GrantDecision};
 use comity_core::{MemberId, RecordId, SpiffeId, VersionId};
 use comity_store::records::{NewRecord, NewShare, Onward, StoredRecord, StoredShare};
 

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use comity_core::document::{Grant, GrantDecision, Purpose, ReadBody, Request};
+use comity_core::records::document::{Grant, GrantDecision, Purpose, ReadBody, Request};
 use comity_core::{RecordId, RecordKind, SpiffeId, Timestamp};
 
 use crate::boxed::boxed;

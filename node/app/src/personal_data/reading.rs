@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::document::{LinkTarget, Title};
 use comity_core::holdings::{Ended, Place};
-use comity_core::mentioned_ids::mentioned_ids;
+use comity_core::records::document::{LinkTarget, Title};
+use comity_core::records::mentioned_ids::mentioned_ids;
 use comity_core::subjects::subject::{NameKind, SubjectKind};
 use comity_core::{Marking, RecordId, RecordKind};
 use comity_names::{Fit, NameSearch, ProseSearch};

@@ -1,5 +1,5 @@
-use comity_core::conditions::ConditionChange;
 use comity_core::erasure::ErasureResidue;
+use comity_core::records::conditions::ConditionChange;
 use comity_core::testing::{member, proposal_id};
 use comity_core::{RecordKind, Tier};
 use serde_json::json;

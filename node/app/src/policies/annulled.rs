@@ -7,8 +7,8 @@
 use std::collections::BTreeMap;
 
 use comity_core::annulment::annulled_origins;
-use comity_core::document::LinkTarget;
 use comity_core::list::{Delisting, EntryId};
+use comity_core::records::document::LinkTarget;
 use comity_core::{RecordId, RecordKind, canonical};
 use comity_store::notes::NoteKind;
 use comity_store::outbox::DeliveryCandidate;

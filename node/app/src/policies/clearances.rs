@@ -1,8 +1,8 @@
 //! The table of this member's people, and the checks against it.
 
 use comity_core::access::AccessedResource;
-use comity_core::clearance::{Clearance, People};
 use comity_core::reason::Reason;
+use comity_core::records::clearance::{Clearance, People};
 use comity_core::release::{RecordHeader, ReleaseLevel};
 use comity_core::warning::Warning;
 use comity_core::{Marking, MemberId, RecordId, Role, SpiffeId, Tier, Timestamp};

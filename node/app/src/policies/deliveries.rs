@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::document::DocumentVersion;
+use comity_core::records::document::DocumentVersion;
 use comity_core::release::{Party, RecordHeader, ReleaseLevel};
 use comity_core::{RecordId, Timestamp};
 use comity_policy::{

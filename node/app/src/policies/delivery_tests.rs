@@ -1,9 +1,9 @@
 //! What people are told of a share, on a node with a store, beside what its partner is sent.
 
 use comity_core::approval::CautionCode;
-use comity_core::conditions::ConditionChange;
 use comity_core::no_access::NoAccess;
 use comity_core::obstacle::Obstacle;
+use comity_core::records::conditions::ConditionChange;
 use comity_core::release::ReleaseLevel;
 use comity_core::task::{TaskKind, Tick};
 use comity_core::testing::member;

@@ -7,7 +7,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use comity_core::MemberId;
-use comity_core::clearance::People;
+use comity_core::records::clearance::People;
 use comity_policy::{PartnerPolicy, Policies as PolicySet};
 use comity_store::NationalStore;
 use comity_store::policies::PolicyVersion;

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use comity_core::canonical::{self, Hex32};
-use comity_core::document::LinkTarget;
+use comity_core::records::document::LinkTarget;
 use comity_core::release::Share;
 use comity_core::view::Terms;
 use comity_store::outbox::LastItem;

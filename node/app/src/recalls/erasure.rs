@@ -3,12 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::action::{Erasure, RecallAction};
-use comity_core::document::Document;
 use comity_core::erasure::{ErasureObstacle, ErasureResidue};
 use comity_core::list::{Case, CaseId, Delisting};
 use comity_core::outcome::Outcome;
 use comity_core::reason::Reason;
 use comity_core::recall::Answer;
+use comity_core::records::document::Document;
 use comity_core::same_subject::Mention;
 use comity_core::subjects::subject::Subject;
 use comity_core::{FieldProblem, Marking, MemberId, RecordId, RecordKind, SpiffeId, Violations};

@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 
 use comity_core::access::{AccessRecord, DeclaredLoss};
 use comity_core::approval::CautionCode;
-use comity_core::conditions::ConditionChange;
-use comity_core::document::{GrantDecision, IntendedUse};
 use comity_core::holder::HolderState::{self, Acknowledged, Retracting, Sent};
 use comity_core::no_access::NoAccess;
 use comity_core::obstacle::Obstacle;
+use comity_core::records::conditions::ConditionChange;
+use comity_core::records::document::{GrantDecision, IntendedUse};
 use comity_core::release::ReleaseLevel;
 use comity_core::task::{TaskKind, Tick};
 use comity_core::testing::{member, proposal_id};

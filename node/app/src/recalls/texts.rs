@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::document::LinkTarget;
 use comity_core::holdings::{Place, Searched};
+use comity_core::records::document::LinkTarget;
 use comity_core::{RecordKind, SpiffeId};
 
 use crate::error::AppError;

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use comity_core::approval::CautionCode;
 use comity_core::list::EntryId;
-use comity_core::proposal::PublicPart;
-use comity_core::proposal::lost::Parts;
+use comity_core::records::proposal::PublicPart;
+use comity_core::records::proposal::lost::Parts;
 use comity_core::{FieldProblem, RecordId, RecordKind, SpiffeId, Violations};
 
 use crate::boxed::boxed;

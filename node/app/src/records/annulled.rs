@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use comity_core::action::RecordAction;
 use comity_core::approval::CautionCode;
-use comity_core::document::LinkTarget;
 use comity_core::list::Delisting;
+use comity_core::records::document::LinkTarget;
 use comity_core::{RecordId, SpiffeId};
 use comity_store::records::StoredRecord;
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::document::{Document, LinkTarget};
+use comity_core::records::document::{Document, LinkTarget};
 use comity_core::release::{RecordHeader, ReleaseLevel};
 use comity_core::{Marking, RecordId, RecordKind, SpiffeId, Timestamp, VersionId};
 use comity_policy::Held;

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use comity_core::approval::{CautionCode, Details};
-use comity_core::conditions::ConditionChange;
-use comity_core::document::{GrantDecision, IntendedUse};
 use comity_core::erased_record::ErasedRecord;
 use comity_core::reason::Reason;
+use comity_core::records::conditions::ConditionChange;
+use comity_core::records::document::{GrantDecision, IntendedUse};
 use comity_core::testing::member;
 use comity_core::view::{Change, DiscoverView, PageItem, Terms, ViewName};
 use comity_core::{MemberId, RecordId, RecordKind, SpiffeId, VersionId, canonical};

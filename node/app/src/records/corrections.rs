@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::action::{Correction, RecordAction};
-use comity_core::document::{Document, LinkTarget};
 use comity_core::outcome::Outcome;
 use comity_core::reason::Reason;
+use comity_core::records::document::{Document, LinkTarget};
 use comity_core::{Cause, RecordId, SpiffeId, VersionId, Violations};
 use comity_store::records::{RecordState, Revision, StoredRecord};
 

@@ -2,8 +2,8 @@
 
 use comity_core::action::RecordAction;
 use comity_core::canonical::{self, Hex32};
-use comity_core::document::{CustodyEvent, Document};
 use comity_core::outcome::Outcome;
+use comity_core::records::document::{CustodyEvent, Document};
 use comity_core::{Cause, FieldProblem, MemberId, RecordId, SpiffeId, VersionId, Violations};
 use comity_store::records::{Revision, StoredRecord};
 

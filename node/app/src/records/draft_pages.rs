@@ -3,8 +3,8 @@
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-use comity_core::document::Document;
-use comity_core::proposal::Proposal;
+use comity_core::records::document::Document;
+use comity_core::records::proposal::Proposal;
 use comity_core::{FieldProblem, RecordId, RecordKind, SpiffeId, Violations};
 use comity_store::records::{LIST_MAX_ROWS, StoredRecord};
 

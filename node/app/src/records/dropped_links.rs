@@ -1,6 +1,6 @@
 //! The links that edits have removed from own evidence. One person can edit, so a dossier still names the record.
 
-use comity_core::document::{Document, LinkTarget};
+use comity_core::records::document::{Document, LinkTarget};
 use comity_core::{Marking, RecordId, SpiffeId, Timestamp, canonical};
 use comity_store::notes::NoteKind;
 use comity_store::records::StoredRecord;

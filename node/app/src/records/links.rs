@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use comity_core::SpiffeId;
-use comity_core::document::Document;
+use comity_core::records::document::Document;
 use comity_store::records::{NewRecord, Revision, StoredRecord};
 
 use crate::error::AppError;

@@ -1,6 +1,6 @@
 //! Opinions: what this member thinks of a partner's proposal, for that partner alone.
 
-use comity_core::document::{Document, Opinion, Stance, answer_marking};
+use comity_core::records::document::{Document, Opinion, Stance, answer_marking};
 use comity_core::{FieldProblem, RecordId, SpiffeId, Violations};
 
 use crate::action::ApprovalRequest;

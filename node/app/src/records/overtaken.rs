@@ -1,9 +1,9 @@
 //! A refusal to delist says that an entry stays, which is false once it has left the list.
 
 use comity_core::RecordId;
-use comity_core::document::Document;
 use comity_core::list::{EntryId, ListState, entry_of_ballot};
 use comity_core::reason::Reason;
+use comity_core::records::document::Document;
 use comity_store::records::StoredRecord;
 
 use crate::error::AppError;

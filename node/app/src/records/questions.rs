@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::document::{ReadBody, Stance};
+use comity_core::records::document::{ReadBody, Stance};
 use comity_core::{Marking, MemberId, RecordId, RecordKind, SpiffeId, Timestamp};
 
 use crate::error::AppError;

@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::document::{LinkTarget, ReadBody};
+use comity_core::records::document::{LinkTarget, ReadBody};
 use comity_core::{RecordId, RecordKind, SpiffeId};
 
 use crate::error::{AppError, InternalError};

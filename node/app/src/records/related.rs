@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::document::LinkTarget;
 use comity_core::list::{Case, CaseId};
+use comity_core::records::document::LinkTarget;
 use comity_core::{RecordId, RecordKind, SpiffeId};
 
 use crate::error::AppError;

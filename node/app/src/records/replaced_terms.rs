@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 
 use comity_core::action::RecordAction;
 use comity_core::approval::CautionCode;
-use comity_core::document::{Document, Purpose};
 use comity_core::holder::AfterRestore;
 use comity_core::reason::Reason;
+use comity_core::records::document::{Document, Purpose};
 use comity_core::share_terms::{EndedTerms, KnownTerms, ShareTerms};
 use comity_core::{Marking, MemberId, RecordId, SpiffeId, Timestamp, VersionId};
 use comity_store::approvals::Approval;
@@ -173,7 +173,7 @@ fn of_kept(
 
 #[cfg(test)]
 mod tests {
-    use comity_core::document::GrantDecision;
+    use comity_core::records::document::GrantDecision;
     use comity_core::testing::member;
 
     use super::*;

@@ -1,7 +1,7 @@
 //! What an action shares.
 
 use comity_core::action::RecordAction;
-use comity_core::document::GrantDecision;
+use comity_core::records::document::GrantDecision;
 use comity_core::share_terms::ShareTerms;
 use comity_core::{MemberId, RecordId};
 

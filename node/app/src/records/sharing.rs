@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::action::{RecordAction, SharedVersion};
 use comity_core::approval::CautionCode;
-use comity_core::document::{Document, IntendedUse};
 use comity_core::no_access::NoAccess;
 use comity_core::obstacle::Obstacle;
 use comity_core::outcome::{Outcome, PartlyHidden};
 use comity_core::reason::Reason;
+use comity_core::records::document::{Document, IntendedUse};
 use comity_core::release::Share;
 use comity_core::release_preview::ReleasePreview;
 use comity_core::{FieldProblem, Marking, MemberId, RecordId, SpiffeId, Timestamp, VersionId, Violations};

@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::document::{LinkTarget, ReadBody};
 use comity_core::holdings::{Ended, Place};
+use comity_core::records::document::{LinkTarget, ReadBody};
 use comity_core::subjects::subject::Subject;
 use comity_core::{RecordId, RecordKind, SpiffeId};
 use comity_store::records::StoredRecord;

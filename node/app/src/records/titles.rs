@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::document::Title;
+use comity_core::records::document::Title;
 use comity_core::{Marking, RecordId, Role, SpiffeId};
 use comity_store::records::{RecordState, StoredRecord};
 

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::document::{LinkTarget, ReadBody, Title};
 use comity_core::holder::{Holder, HolderState};
 use comity_core::list::BallotId;
 use comity_core::no_access::NoAccess;
+use comity_core::records::document::{LinkTarget, ReadBody, Title};
 use comity_core::view::{Change, DiscoverView, ItemDocument, LinksView, ReadView, ViewName};
 use comity_core::{Marking, MemberId, RecordId, RecordKind, Timestamp, VersionId};
 use comity_names::without_accents;

@@ -1,7 +1,7 @@
 //! The document that waits in the stored action of a correction.
 
 use comity_core::action::Correction;
-use comity_core::document::Document;
+use comity_core::records::document::Document;
 use comity_store::approvals::Approval;
 
 use crate::error::InternalError;

@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 
 use comity_core::RecordKind;
-use comity_core::document::LinkTarget;
 use comity_core::list::Delisting;
 use comity_core::members::calendar::days_after;
 use comity_core::no_access::NoAccess;
 use comity_core::recall::Answer;
+use comity_core::records::document::LinkTarget;
 use comity_core::task::{Deadline, TaskKind, Tick};
 use comity_core::{RecordId, Timestamp};
 use comity_store::recalls::ReceivedRecall;

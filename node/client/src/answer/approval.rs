@@ -12,7 +12,7 @@ use comity_core::consolidated_text::MergerInputs;
 use comity_core::entry_graph::are_numbered;
 use comity_core::list::{BallotId, Command, EntryId, Motion, PublicText};
 use comity_core::outcome::Outcome;
-use comity_core::proposal::PublicPart;
+use comity_core::records::proposal::PublicPart;
 use comity_core::{RecordId, SpiffeId, sha256};
 use comity_proto::v1;
 use jiff::Timestamp;

@@ -1,7 +1,7 @@
 //! An attack that listed entries name.
 
 use comity_core::list::EntryId;
-use comity_core::proposal::IncidentMention;
+use comity_core::records::proposal::IncidentMention;
 use comity_proto::v1;
 use serde::Serialize;
 

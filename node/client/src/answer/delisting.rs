@@ -1,7 +1,7 @@
 //! Requests for delisting.
 
-use comity_core::document::Document;
 use comity_core::list::{BallotId, EntryId};
+use comity_core::records::document::Document;
 use comity_core::{MemberId, RecordId};
 use comity_proto::v1;
 use jiff::Timestamp;

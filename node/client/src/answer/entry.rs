@@ -4,7 +4,7 @@ use comity_core::approval::CautionCode;
 use comity_core::consolidated_text::{ConsolidatedText, MergedDetail, MergerInputs};
 use comity_core::entry_graph::{End, EndStatus, Period, Relation, Tie};
 use comity_core::list::{BallotId, EntryId, Ground, ShownMeasure};
-use comity_core::proposal::PublicPart;
+use comity_core::records::proposal::PublicPart;
 use comity_core::subjects::subject::SubjectKind;
 use comity_core::{MemberId, RecordId, Violations, canonical};
 use comity_proto::v1;

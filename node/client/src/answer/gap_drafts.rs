@@ -4,7 +4,7 @@ use comity_core::approval::ApprovalId;
 use comity_core::edtf::PartialDate;
 use comity_core::gaps::{GapId, GivenParts, MissingParts};
 use comity_core::list::EntryId;
-use comity_core::marking::Marking;
+use comity_core::records::marking::Marking;
 use comity_core::subjects::subject::SourceRecord;
 use comity_core::{RecordId, canonical};
 use comity_proto::v1;

@@ -1,6 +1,6 @@
 //! Drafts and entries that mix two subjects.
 
-use comity_core::document::LinkTarget;
+use comity_core::records::document::LinkTarget;
 use comity_core::subjects::subject::SourceRecord;
 use comity_proto::v1;
 use serde::Serialize;

@@ -1,8 +1,8 @@
 //! What a member holds on a person.
 
 use comity_core::RecordKind;
-use comity_core::document::Title;
 use comity_core::holdings::{Ended, NotSearched, Place, Searched};
+use comity_core::records::document::Title;
 use comity_proto::v1;
 use serde::Serialize;
 

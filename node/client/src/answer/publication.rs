@@ -3,7 +3,7 @@
 use comity_core::canonical::{self, Hex32, InvalidJson};
 use comity_core::export::ExportedText;
 use comity_core::list::{self, EntryId, PublishedEvent, Statement};
-use comity_core::proposal::PublicPart;
+use comity_core::records::proposal::PublicPart;
 use comity_proto::v1;
 use serde::Serialize;
 use serde_json::Value;

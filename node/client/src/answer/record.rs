@@ -9,10 +9,10 @@ use std::collections::BTreeSet;
 
 use comity_core::approval::ApprovalId;
 use comity_core::approval::CautionCode;
-use comity_core::document::{Document, IntendedUse, LinkTarget, Purpose, ReadBody, SourcesBody, Title};
 use comity_core::list::{BallotId, EntryId};
 use comity_core::no_access::NoAccess;
-use comity_core::proposal::Proposal;
+use comity_core::records::document::{Document, IntendedUse, LinkTarget, Purpose, ReadBody, SourcesBody, Title};
+use comity_core::records::proposal::Proposal;
 use comity_core::view::{DiscoverView, LinksView, ReadSourcesView, ReadView, ViewName};
 use comity_core::{Marking, MemberId, RecordId, RecordKind, VersionId, Violations, canonical};
 use comity_proto::v1;

@@ -1,6 +1,6 @@
 //! Requests for the onward release of a record, and their answers.
 
-use comity_core::document::{IntendedUse, Purpose};
+use comity_core::records::document::{IntendedUse, Purpose};
 use comity_core::{MemberId, RecordId};
 use comity_proto::v1;
 use jiff::Timestamp;

@@ -2,7 +2,7 @@
 
 use comity_core::approval::ApprovalId;
 use comity_core::list::EntryId;
-use comity_core::marking::Compartment;
+use comity_core::records::marking::Compartment;
 use comity_core::{RecordId, SpiffeId, Tier};
 use comity_proto::v1;
 use jiff::Timestamp;

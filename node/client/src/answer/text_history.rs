@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::consolidated_text::{ConsolidatedText, FollowedText};
 use comity_core::list::{EntryId, PublishedEvent};
-use comity_core::proposal::PublicPart;
+use comity_core::records::proposal::PublicPart;
 
 use crate::answer::publication::Publication;
 

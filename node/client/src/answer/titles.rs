@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::pin::Pin;
 
-use comity_core::document::Title;
+use comity_core::records::document::Title;
 use comity_core::{RecordId, Role};
 use comity_proto::v1;
 

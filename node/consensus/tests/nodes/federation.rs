@@ -11,7 +11,7 @@ use comity_core::canonical::Hex32;
 use comity_core::dsse::Envelope;
 use comity_core::list::{Choice, ListState, PublicText, Refusal, Submission};
 use comity_core::members::roster::node_id;
-use comity_core::proposal::PublicPart;
+use comity_core::records::proposal::PublicPart;
 use comity_core::testing::{Federation, member, members, proposal_id, public_text};
 use comity_proto::v1;
 use comity_proto::v1::consensus_service_client::ConsensusServiceClient;

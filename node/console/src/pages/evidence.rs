@@ -10,7 +10,7 @@ mod register;
 mod show;
 mod targets;
 
-use comity_core::document::Evidence;
+use comity_core::records::document::Evidence;
 use comity_core::rpc::Rpc;
 
 use super::editor::step::Draft as _;

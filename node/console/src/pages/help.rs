@@ -1,7 +1,7 @@
 //! The procedure and the markings, on one short page.
 
 use askama::Template;
-use comity_core::marking::Tier;
+use comity_core::records::marking::Tier;
 use comity_core::rpc::Rpc;
 
 use crate::marking::{self, HighestMarking};

@@ -6,7 +6,7 @@ mod show;
 
 use askama::Template;
 use comity_client::answer::{Record, RecordFilter};
-use comity_core::document::Incident;
+use comity_core::records::document::Incident;
 use comity_core::rpc::Rpc;
 use comity_core::{RecordKind, Role};
 

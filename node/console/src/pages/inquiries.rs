@@ -6,7 +6,7 @@ mod write;
 
 use comity_client::answer::{InquiryState, InquiryStatus, Record};
 use comity_core::Role;
-use comity_core::document::ReadBody;
+use comity_core::records::document::ReadBody;
 use comity_core::rpc::Rpc;
 
 use self::words::Words;

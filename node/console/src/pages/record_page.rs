@@ -2,7 +2,7 @@
 
 use askama::Template;
 use comity_client::answer::{Record, Titles};
-use comity_core::document::{Document, Evidence};
+use comity_core::records::document::{Document, Evidence};
 use comity_core::{RecordId, RecordKind, Role};
 
 use crate::language::{Language, capitalised};

@@ -2,8 +2,8 @@
 
 use comity_client::CallError;
 use comity_client::answer::{Record, RecordFilter, RecordState};
-use comity_core::document::LinkTarget;
 use comity_core::list::EntryId;
+use comity_core::records::document::LinkTarget;
 use comity_core::{RecordId, RecordKind};
 
 use super::record_page::page_of;

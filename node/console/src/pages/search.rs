@@ -5,9 +5,9 @@
 
 use askama::Template;
 use comity_client::answer::{Ballot, BallotError, Entry, PersonalDataHit, PersonalDataHits, Titles};
-use comity_core::document::Title;
 use comity_core::holdings::Place;
 use comity_core::reason::Reason;
+use comity_core::records::document::Title;
 use comity_core::rpc::Rpc;
 use comity_core::subjects::subject::SubjectKind;
 use comity_core::{RecordId, Role};

@@ -8,7 +8,7 @@ mod table;
 
 use askama::Template;
 use comity_core::Role;
-use comity_core::clearance::Person;
+use comity_core::records::clearance::Person;
 use comity_core::rpc::Rpc;
 
 use self::table::StaffTable;

@@ -1,6 +1,6 @@
 //! Tables, lists of facts, and their cells.
 
-use comity_core::marking::Tier;
+use comity_core::records::marking::Tier;
 use comity_core::word_runs::WordRuns;
 use jiff::Timestamp;
 use jiff::civil::Date;

@@ -9,7 +9,7 @@ use crate::access::bundle::{InvalidBundle, LeafBytes, Proven};
 use crate::access::{AccessRecord, PAGE_RECEIVED, PAGE_SENT};
 use crate::canonical::Hex32;
 use crate::members::member::MemberId;
-use crate::record::VersionId;
+use crate::records::record::VersionId;
 use crate::timestamp::Timestamp;
 
 /// The most items of one side in memory.

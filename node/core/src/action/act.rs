@@ -2,9 +2,9 @@
 
 use crate::action::batch_kind::BatchKind;
 use crate::action_name::ActionName;
-use crate::document::{GrantDecision, IntendedUse, Title};
 use crate::list::{Choice, EntryId, MeasureId, Motion};
 use crate::members::member::MemberId;
+use crate::records::document::{GrantDecision, IntendedUse, Title};
 
 /// An action described in separate fields, for display.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -8,7 +8,7 @@ use crate::action::about::About;
 use crate::action::act::{Act, ActKind};
 use crate::approval_kind::ApprovalKind;
 use crate::canonical::Hex32;
-use crate::document::Recall;
+use crate::records::document::Recall;
 use crate::{Marking, MemberId, RecordId, Timestamp, VersionId};
 
 /// An action on released or received copies, or the erasure of an own record.

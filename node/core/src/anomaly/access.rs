@@ -8,7 +8,7 @@ use crate::anomaly::track::{Shown, Weight};
 use crate::list::BallotId;
 use crate::members::member::MemberId;
 use crate::members::spiffe::Role;
-use crate::record::RecordId;
+use crate::records::record::RecordId;
 
 const OPEN: &str = "RecordService/GetRecord";
 /// With these views, any call has shown something of a record.

@@ -7,7 +7,7 @@ use crate::anomaly::access::Access;
 use crate::anomaly::finding::{Finding, IDENTITIES_MAX, Identity, LEAVES_MAX, span};
 use crate::anomaly::rules::{PolicyChangeThenReads, Rule};
 use crate::members::member::MemberId;
-use crate::record::RecordId;
+use crate::records::record::RecordId;
 use crate::timestamp::Timestamp;
 
 /// How many pairs of a reader and a record are remembered. If there are more, earlier reads can count as new. So there can be too many

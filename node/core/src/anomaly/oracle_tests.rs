@@ -9,7 +9,7 @@ use crate::access::{AccessedResource, Outcome, PAGE_SENT};
 use crate::anomaly::access::READS;
 use crate::members::member::MemberId;
 use crate::members::spiffe::SpiffeId;
-use crate::record::RecordId;
+use crate::records::record::RecordId;
 use crate::testing::tries;
 use crate::timestamp::Timestamp;
 

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, VecDeque};
 use crate::anomaly::finding::{Finding, IDENTITIES_MAX, Identity, LEAVES_MAX, WINDOW_MAX};
 use crate::anomaly::rules::Rule;
 use crate::list::BallotId;
-use crate::record::RecordId;
+use crate::records::record::RecordId;
 use crate::timestamp::Timestamp;
 
 /// What is counted.

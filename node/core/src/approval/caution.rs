@@ -1,18 +1,18 @@
 //! Why a person should look closely at a request, a ballot or an item of a set.
 
-use crate::document::IntendedUse;
 use crate::edtf::PartialDate;
 use crate::gaps::GapKind;
 use crate::list::{BallotId, BallotOutcome, Choice, EntryId, Ground, Motion};
 use crate::members::member::MemberId;
-use crate::proposal::IncidentMention;
 use crate::reason::Reason;
-use crate::record::RecordId;
+use crate::records::document::IntendedUse;
+use crate::records::proposal::IncidentMention;
+use crate::records::record::RecordId;
 use crate::timestamp::Timestamp;
 
 crate::code::codes! {
     /// `Display` writes the English text that is sent beside the code, for programs. What people read
-    /// is in the console, and in `docs/warnings.md`. The arguments `fields` are as in [`crate::proposal::lost::Parts`].
+    /// is in the console, and in `docs/warnings.md`. The arguments `fields` are as in [`crate::records::proposal::lost::Parts`].
     #[derive(thiserror::Error)]
     pub enum CautionCode {
         #[error("the subject seems to be listed already, as {entry} ({name})")]

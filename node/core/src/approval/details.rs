@@ -7,14 +7,14 @@ use crate::action::Action;
 use crate::canonical::{self, Hex32};
 use crate::consolidated_text::{Amendment, ConsolidatedText, MergerInputs};
 use crate::digest::sha256;
-use crate::document::{Document, Stance};
 use crate::dossier::Addressee;
 use crate::erasure::{ErasureResidue, PlannedErasure};
 use crate::list::{Choice, Measure, Motion};
 use crate::members::member::MemberId;
 use crate::policy_preview::{GainedRecords, PolicyPreview};
-use crate::proposal::PublicPart;
-use crate::record::{RecordId, RecordKind};
+use crate::records::document::{Document, Stance};
+use crate::records::proposal::PublicPart;
+use crate::records::record::{RecordId, RecordKind};
 use crate::release_preview::ReleasePreview;
 use crate::view::ViewName;
 

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use crate::consolidated_text::detail::Detail;
 use crate::consolidated_text::text::ConsolidatedText;
-use crate::proposal::PublicPart;
+use crate::records::proposal::PublicPart;
 
 /// An entry's whole text before and after an amendment.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use crate::consolidated_text::merger_inputs::MergerInputs;
 use crate::consolidated_text::text::ConsolidatedText;
 use crate::list::{EntryId, PublishedEvent};
-use crate::proposal::PublicPart;
+use crate::records::proposal::PublicPart;
 
 /// The text of one entry after some decisions. The default is that before its listing.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

@@ -7,7 +7,7 @@ use crate::canonical::Hex32;
 use crate::consolidated_text::followed::FollowedText;
 use crate::consolidated_text::text::ConsolidatedText;
 use crate::list::{Authority, Entry, EntryId, ListState, Mergers, Publication, PublishedEvent};
-use crate::proposal::PublicPart;
+use crate::records::proposal::PublicPart;
 
 /// The decisions on the text of an entry, and of all entries that were merged into it.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -2,7 +2,7 @@ use serde_json::{Value, json};
 
 use super::*;
 use crate::list::EntryId;
-use crate::proposal::PublicPart;
+use crate::records::proposal::PublicPart;
 
 /// The first word is the primary name. Digits are a passport, and a question mark makes a word weak or forged.
 fn part(words: &str) -> PublicPart {

@@ -6,7 +6,7 @@ use std::ops::Deref;
 use crate::consolidated_text::detail::{Detail, MergedDetail};
 use crate::consolidated_text::merger_inputs::MergerInputs;
 use crate::list::EntryId;
-use crate::proposal::PublicPart;
+use crate::records::proposal::PublicPart;
 use crate::subjects::subject::Subject;
 
 /// An entry's text with what mergers have added. Its fields are those of the whole text: whoever needs the voted one

@@ -13,7 +13,7 @@ use crate::list::{
 };
 use crate::members::member::MemberId;
 use crate::members::rule::Rule;
-use crate::proposal::PublicPart;
+use crate::records::proposal::PublicPart;
 
 /// What the earlier publications say. A publication is checked against it.
 pub(super) struct Proof<'a> {

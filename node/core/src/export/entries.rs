@@ -12,7 +12,7 @@ use crate::list::{
 };
 use crate::members::genesis::Genesis;
 use crate::members::member::MemberId;
-use crate::proposal::PublicPart;
+use crate::records::proposal::PublicPart;
 use crate::timestamp::Timestamp;
 
 /// The status of an entry according to the public log.

@@ -5,7 +5,7 @@ use crate::ftm::link;
 use crate::ftm::write::{
     ADDRESS_MAX_CHARS, IDENTIFIER_MAX_CHARS, NAME_MAX_CHARS, cut, is_craft, prefix, what_happened,
 };
-use crate::proposal::{IncidentMention, PublicPart, SubjectEvent};
+use crate::records::proposal::{IncidentMention, PublicPart, SubjectEvent};
 use crate::subjects::attack;
 use crate::subjects::subject::SubjectKind;
 

@@ -5,7 +5,7 @@ use crate::entry_graph::Relation;
 use crate::ftm::entity::{Entity, kind_of};
 use crate::ftm::{edge, identifier, link};
 use crate::members::member::MemberId;
-use crate::proposal::IncidentMention;
+use crate::records::proposal::IncidentMention;
 use crate::subjects::subject::{
     Address, Contact, CountryCode, Craft, Identifier, Link, Name, NameKind, NameQuality, Programme, Slug, SourceRecord,
     Subject, SubjectKind,

@@ -6,7 +6,7 @@ use crate::ftm::entity::{Entity, schema_of};
 use crate::ftm::{identifier, link};
 use crate::list::Measure;
 use crate::members::member::MemberId;
-use crate::proposal::{IncidentMention, PublicPart};
+use crate::records::proposal::{IncidentMention, PublicPart};
 use crate::subjects::subject::{
     Address, Contact, Identifier, Link, Name, NameKind, NameQuality, SourceRecord, Subject, SubjectKind,
 };

@@ -12,7 +12,7 @@ use crate::gaps::history::History;
 use crate::gaps::missing_detail::MissingDetail;
 use crate::gaps::normal::letters;
 use crate::list::EntryId;
-use crate::proposal::PublicPart;
+use crate::records::proposal::PublicPart;
 use crate::subjects::subject::{NameKind, SourceRecord, Subject};
 
 /// The most details that one amendment removes, so that its warning names each. Further ones are gaps afterwards.

@@ -12,7 +12,7 @@ use crate::gaps::revision::{Edit, Revision};
 use crate::gaps::union::{Found, unite};
 use crate::list::EntryId;
 use crate::members::member::MemberId;
-use crate::proposal::PublicPart;
+use crate::records::proposal::PublicPart;
 use crate::subjects::subject::{Slug, SourceRecord};
 use crate::timestamp::Timestamp;
 

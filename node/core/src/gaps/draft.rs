@@ -10,8 +10,8 @@ use crate::gaps::normal::words;
 use crate::gaps::statement::drafted;
 use crate::gaps::union::{Found, unite};
 use crate::list::EntryId;
-use crate::marking::Marking;
-use crate::proposal::{Proposal, PublicPart};
+use crate::records::marking::Marking;
+use crate::records::proposal::{Proposal, PublicPart};
 use crate::subjects::subject::{NameKind, Subject, SubjectKind};
 use crate::timestamp::Timestamp;
 

@@ -11,7 +11,7 @@ use crate::gaps::pairing::Pairing;
 use crate::gaps::removed::Removed;
 use crate::list::{Entry, Measure};
 use crate::members::member::MemberId;
-use crate::proposal::PublicPart;
+use crate::records::proposal::PublicPart;
 use crate::subjects::subject::{Slug, SourceRecord, Subject};
 use crate::timestamp::Timestamp;
 

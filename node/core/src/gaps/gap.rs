@@ -9,7 +9,7 @@ use crate::gaps::missing_detail::MissingDetail;
 use crate::gaps::revision::Revision;
 use crate::list::{EntryId, MeasureId};
 use crate::members::member::MemberId;
-use crate::record::CROCKFORD;
+use crate::records::record::CROCKFORD;
 use crate::subjects::subject::SourceRecord;
 use crate::timestamp::Timestamp;
 

@@ -1,7 +1,7 @@
 //! The records of one subject in all official lists.
 
 use crate::list::Entry;
-use crate::proposal::PublicPart;
+use crate::records::proposal::PublicPart;
 use crate::same_subject::{Group, Groups, Profile};
 use crate::subjects::subject::SourceRecord;
 

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use crate::gaps::history::{History, RecordText};
 use crate::gaps::listed_measure::is_under;
 use crate::list::Measure;
-use crate::proposal::PublicPart;
+use crate::records::proposal::PublicPart;
 
 /// A measure's record has none of some of its programmes any more.
 #[derive(Debug)]

@@ -7,7 +7,7 @@ use crate::gaps::normal::letters;
 use crate::gaps::passage::{QUOTE_MAX_CHARS, RECOGNISED_BY, SHORTENED, quotation_of};
 use crate::gaps::revision::Quotation;
 use crate::gaps::union::Found;
-use crate::proposal::Proposal;
+use crate::records::proposal::Proposal;
 use crate::subjects::subject::SourceRecord;
 
 /// The greatest length of all quotations together. The case itself needs room, too.

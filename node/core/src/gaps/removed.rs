@@ -8,7 +8,7 @@ use crate::canonical::Hex32;
 use crate::entry_graph::EntryGraph;
 use crate::gaps::compared::Compared;
 use crate::gaps::fact::{Fact, Facts, Field, parts_of_craft};
-use crate::proposal::PublicPart;
+use crate::records::proposal::PublicPart;
 use crate::subjects::subject::Name;
 
 /// How many restored parts a warning names.

@@ -2,7 +2,7 @@
 
 use crate::gaps::compared::Compared;
 use crate::gaps::normal::{letters, words};
-use crate::proposal::{Proposal, PublicPart};
+use crate::records::proposal::{Proposal, PublicPart};
 use crate::subjects::subject::NameQuality;
 
 /// What an amendment changes to close one gap, beside the details that it adds and removes.

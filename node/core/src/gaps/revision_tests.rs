@@ -8,8 +8,8 @@ use super::*;
 use crate::canonical::Hex32;
 use crate::designation::Designation;
 use crate::entry_graph::EntryGraph;
-use crate::marking::{Marking, Tier};
-use crate::proposal::PublicPart;
+use crate::records::marking::{Marking, Tier};
+use crate::records::proposal::PublicPart;
 use crate::subjects::subject::{NameKind, NameQuality, SourceRecord};
 
 const PLANT: &str = "He ran a filling plant";

@@ -6,7 +6,7 @@ use crate::designation::Designation;
 use crate::edtf::PartialDate;
 use crate::gaps::passage::{Passage, QUOTE_MAX_CHARS, gives_reasons, passages};
 use crate::gaps::quote::QUOTES_MAX_CHARS;
-use crate::proposal::Proposal;
+use crate::records::proposal::Proposal;
 
 const COMMON: &str = "Common grounds:";
 const LISTED_BY: &str = "Listed by:\n";

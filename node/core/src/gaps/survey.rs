@@ -9,7 +9,7 @@ use crate::gaps::revision::Revision;
 use crate::gaps::wrong_matches;
 use crate::list::{AttachedMeasure, Entry, EntryId, MeasureStanding};
 use crate::members::member::MemberId;
-use crate::proposal::PublicPart;
+use crate::records::proposal::PublicPart;
 use crate::same_subject::{Group, Groups, Profile};
 use crate::scope::Scope;
 use crate::subjects::subject::{Slug, SourceRecord};

@@ -7,9 +7,9 @@ use super::*;
 use crate::canonical::{self, Hex32};
 use crate::designation::Designation;
 use crate::list::{AttachedMeasure, Entry, EntryId, EntryStatus, Measure};
-use crate::marking::{Marking, Tier};
 use crate::members::member::MemberId;
-use crate::proposal::{Involvement, Proposal, PublicPart};
+use crate::records::marking::{Marking, Tier};
+use crate::records::proposal::{Involvement, Proposal, PublicPart};
 use crate::same_subject::{Groups, Profile};
 use crate::scope::{Concern, Include, Scope};
 use crate::subjects::subject::{

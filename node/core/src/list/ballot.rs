@@ -21,7 +21,7 @@ use crate::list::verdict::{Rejection, Verdict};
 use crate::members::calendar::days_left_out;
 use crate::members::member::MemberId;
 use crate::members::rule::Rule;
-use crate::record::RecordId;
+use crate::records::record::RecordId;
 use crate::timestamp::Timestamp;
 
 /// Whether a ballot is open, and how it ended.

@@ -10,7 +10,7 @@ use crate::list::entry::{Entry, EntryStatus};
 use crate::list::entry_id::EntryId;
 use crate::list::publication::PublishedEvent;
 use crate::list::state::ListState;
-use crate::record::{RecordId, RecordKind};
+use crate::records::record::{RecordId, RecordKind};
 use crate::timestamp::Timestamp;
 
 /// An id that leads to a case.

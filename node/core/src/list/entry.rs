@@ -7,7 +7,7 @@ use crate::edtf::PartialDate;
 use crate::list::command::{BallotId, Ground, Measure, MeasureStanding};
 use crate::list::entry_id::EntryId;
 use crate::members::member::MemberId;
-use crate::record::RecordId;
+use crate::records::record::RecordId;
 use crate::timestamp::Timestamp;
 
 /// Whether an entry is on the list.

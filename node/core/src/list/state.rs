@@ -20,7 +20,7 @@ use crate::members::member::MemberId;
 use crate::members::roster::members::Roster;
 use crate::members::rule::{self, BallotKind};
 use crate::merkle::MerkleLog;
-use crate::record::RecordId;
+use crate::records::record::RecordId;
 use crate::timestamp::Timestamp;
 
 /// What an accepted command did.

@@ -21,7 +21,7 @@ use crate::list::used_ids::Remembered;
 use crate::members::genesis::Genesis;
 use crate::members::member::MemberId;
 use crate::members::roster::members::RosterDocument;
-use crate::record::RecordId;
+use crate::records::record::RecordId;
 use crate::timestamp::Timestamp;
 
 const FORMAT: &str = "comity-list-state/1";

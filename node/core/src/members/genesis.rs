@@ -7,11 +7,11 @@ use serde::{Deserialize, Serialize};
 
 use crate::canonical::{self, Hex32};
 use crate::dsse::PublicKey;
-use crate::marking::Tier;
 use crate::members::contact::Contact;
 use crate::members::member::MemberId;
 use crate::members::rule::{self, Rules};
 use crate::members::spiffe::TrustDomain;
+use crate::records::marking::Tier;
 use crate::timestamp::Timestamp;
 use crate::violation::{FieldProblem, Violations};
 

@@ -8,7 +8,7 @@ use crate::list::BallotId;
 use crate::members::member::MemberId;
 use crate::no_access::NoAccess;
 use crate::outcome::{BallotAfter, NodeAfterLoss, NotInForce, Outcome, PartlyHidden};
-use crate::record::RecordId;
+use crate::records::record::RecordId;
 
 impl fmt::Display for Outcome {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -9,7 +9,7 @@ use crate::members::member::MemberId;
 use crate::no_access::NoAccess;
 use crate::outcome::{BallotAfter, NodeAfterLoss, NotInForce, Outcome, PartlyHidden};
 use crate::reason::Reason;
-use crate::record::RecordId;
+use crate::records::record::RecordId;
 use crate::timestamp::Timestamp;
 
 impl Outcome {

@@ -8,7 +8,7 @@ use super::name::COMMON_WORDS;
 use super::prose::{Prose, sorted, words};
 use crate::canonical::Hex32;
 use crate::list::EntryId;
-use crate::proposal::PublicPart;
+use crate::records::proposal::PublicPart;
 use crate::sha256;
 use crate::subjects::subject::{Link, NameQuality, SourceRecord, Subject, SubjectKind};
 

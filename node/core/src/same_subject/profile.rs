@@ -8,7 +8,7 @@ use crate::designation::Designation;
 use crate::edtf::{DateRange, PartialDate};
 use crate::list::{EntryId, Measure};
 use crate::phrases::{Phrase, SearchableTexts};
-use crate::proposal::PublicPart;
+use crate::records::proposal::PublicPart;
 use crate::same_subject::evidence::{UniqueNumber, is_craft};
 use crate::same_subject::name::ComparedName;
 use crate::subjects::subject::{CountryCode, Programme, Slug, SourceRecord, Subject, SubjectKind};

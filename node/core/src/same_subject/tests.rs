@@ -4,7 +4,7 @@ use proptest::prelude::*;
 
 use super::*;
 use crate::designation::Designation;
-use crate::proposal::PublicPart;
+use crate::records::proposal::PublicPart;
 use crate::subjects::subject::{SourceRecord, SubjectKind};
 
 fn record(text: &str) -> SourceRecord {

@@ -8,7 +8,7 @@ use crate::checkpoint::{Checkpoint, SignedCheckpoint};
 use crate::members::genesis::Genesis;
 use crate::members::member::MemberId;
 use crate::merkle::MerkleLog;
-use crate::record::{RecordId, RecordKind, VersionId};
+use crate::records::record::{RecordId, RecordKind, VersionId};
 use crate::timestamp::Timestamp;
 
 /// The log of one member of a [`Federation`]. Leaf `n` always has the same salts.

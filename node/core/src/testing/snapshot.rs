@@ -8,7 +8,7 @@ use crate::members::member::MemberId;
 use crate::members::roster::MemberState;
 use crate::members::rule::Rules;
 use crate::members::spiffe::TrustDomain;
-use crate::record::RecordId;
+use crate::records::record::RecordId;
 use crate::timestamp::Timestamp;
 
 /// Two states are equal if their snapshots are.

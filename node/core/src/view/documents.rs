@@ -7,10 +7,10 @@ use serde::{Deserialize, Serialize};
 
 use crate::canonical::{self, Hex32};
 use crate::digest::sha256_of;
-use crate::document::{Document, LinkTarget, ReadBody, SourcesBody};
-use crate::marking::Marking;
 use crate::members::member::MemberId;
-use crate::record::{RecordId, RecordKind, VersionId};
+use crate::records::document::{Document, LinkTarget, ReadBody, SourcesBody};
+use crate::records::marking::Marking;
+use crate::records::record::{RecordId, RecordKind, VersionId};
 use crate::release::ReleaseLevel;
 use crate::timestamp::Timestamp;
 

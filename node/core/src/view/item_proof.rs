@@ -75,7 +75,7 @@ mod tests {
     use ed25519_dalek::SigningKey;
 
     use super::*;
-    use crate::record::{RecordId, RecordKind};
+    use crate::records::record::{RecordId, RecordKind};
     use crate::view::page::{Change, sign_page};
 
     fn released(by: &SigningKey, of: &str) -> Vec<ProvenItem> {

@@ -7,11 +7,11 @@ use ed25519_dalek::{SigningKey, VerifyingKey};
 use serde::{Deserialize, Serialize};
 
 use crate::canonical::{self, Hex32, InvalidJson};
-use crate::document::Document;
 use crate::dsse::{Envelope, InvalidEnvelope};
 use crate::members::member::MemberId;
 use crate::merkle::{self, MerkleLog};
-use crate::record::RecordId;
+use crate::records::document::Document;
+use crate::records::record::RecordId;
 use crate::timestamp::Timestamp;
 use crate::view::documents::{DiscoverView, ItemDocument, LinksView, ReadSourcesView, ReadView, ViewName, commitment};
 

@@ -1,5 +1,5 @@
 use super::*;
-use crate::record::{RecordKind, VersionId};
+use crate::records::record::{RecordKind, VersionId};
 use crate::release::ReleaseLevel;
 use crate::view::documents::Views;
 

@@ -1,7 +1,7 @@
 //! What can be wrong with a field.
 
-use crate::marking::tier::Tier;
 use crate::members::member::MemberId;
+use crate::records::marking::tier::Tier;
 
 crate::code::codes! {
     /// The kind of a problem. Clients choose their words by it.

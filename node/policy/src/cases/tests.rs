@@ -1,4 +1,4 @@
-use comity_core::document::DocumentVersion;
+use comity_core::records::document::DocumentVersion;
 use comity_core::release::PartyStatus;
 
 use super::*;

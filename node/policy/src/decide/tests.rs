@@ -1,7 +1,7 @@
 use std::collections::BTreeSet;
 
-use comity_core::document::DocumentVersion;
-use comity_core::marking::{Caveat, Handling};
+use comity_core::records::document::DocumentVersion;
+use comity_core::records::marking::{Caveat, Handling};
 use comity_core::release::PartyStatus;
 use comity_core::{Marking, RecordId, RecordKind, Tier};
 use proptest::prelude::*;

@@ -1,4 +1,4 @@
-use comity_core::document::DocumentVersion;
+use comity_core::records::document::DocumentVersion;
 use comity_core::release::PartyStatus;
 use comity_core::testing::tries;
 use comity_core::{Marking, RecordId, RecordKind, Tier};
@@ -160,7 +160,7 @@ fn hard_rules_are_explained_before_policies() {
     assert!(told[4].starts_with("no policy permits read_sources"), "{told:?}");
 
     let mut it = case();
-    it.header.marking.handling = comity_core::marking::Handling::Free;
+    it.header.marking.handling = comity_core::records::marking::Handling::Free;
     assert_eq!(missing(&it), [""; 0], "all is allowed");
     it.share = Some(Share { granted: true, until: None });
     let unless = "no policy permits read_sources: `de-sources` would allow it, but has the condition `unless { resource.onward && \
@@ -233,7 +233,7 @@ proptest! {
             it.header.marking.releasable_to.clear();
         }
         if free {
-            it.header.marking.handling = comity_core::marking::Handling::Free;
+            it.header.marking.handling = comity_core::records::marking::Handling::Free;
         }
         for (is_in, name) in [(tiger, "TIGER"), (lion, "LION")] {
             if is_in {

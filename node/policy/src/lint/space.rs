@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use cedar_policy::{Entities, PolicySet};
-use comity_core::document::DocumentVersion;
-use comity_core::marking::{Caveat, Compartment, Handling};
+use comity_core::records::document::DocumentVersion;
+use comity_core::records::marking::{Caveat, Compartment, Handling};
 use comity_core::release::{Party, PartyStatus, RecordHeader, ReleaseLevel};
 use comity_core::{Marking, MemberId, RecordId, RecordKind, Tier};
 

@@ -1,6 +1,6 @@
 use cedar_policy::PolicySet;
-use comity_core::document::DocumentVersion;
-use comity_core::marking::{Caveat, Handling};
+use comity_core::records::document::DocumentVersion;
+use comity_core::records::marking::{Caveat, Handling};
 use comity_core::release::{Party, PartyStatus, RecordHeader, ReleaseLevel};
 use comity_core::testing::tries;
 use comity_core::{Marking, MemberId, RecordId, RecordKind, Tier};

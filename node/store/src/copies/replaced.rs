@@ -1,6 +1,6 @@
 //! What outlasts a copy: its version if it must be retained, and the consent to use it in proceedings.
 
-use comity_core::document::{IntendedUse, Purpose};
+use comity_core::records::document::{IntendedUse, Purpose};
 use comity_core::view::{Change, ItemDocument, PageItem, ViewName};
 use comity_core::{Marking, RecordId, Timestamp};
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::document::DocumentVersion;
+use comity_core::records::document::DocumentVersion;
 use comity_core::{MemberId, RecordId};
 
 use super::handle::Outbox;

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::document::Document;
+use comity_core::records::document::Document;
 use comity_core::share_row::{ProvenCopy, ShareEvent};
 use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 

@@ -207,7 +207,7 @@ async fn links_to_a_record_are_decided_again_when_it_is_released_or_retracted() 
     let id = test.evidence_on(target, &["DE"]).await;
     assert_eq!(
         outbox.pending(de, None, 10).await.unwrap()[0].links,
-        [comity_core::document::LinkTarget::Record(target)]
+        [comity_core::records::document::LinkTarget::Record(target)]
     );
     pull(outbox, version(1), Some(ReleaseLevel::Read)).await;
     for level in [Some(ReleaseLevel::Discover), None] {

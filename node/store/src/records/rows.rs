@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use comity_core::canonical::Hex32;
-use comity_core::document::Document;
+use comity_core::records::document::Document;
 use comity_core::share_row::StoredShare;
 use comity_core::view::Views;
 use comity_core::{MemberId, RecordId, Timestamp, VersionId};

@@ -5,7 +5,7 @@ use std::fmt;
 use std::str::FromStr;
 
 use comity_core::canonical::Hex32;
-use comity_core::document::Document;
+use comity_core::records::document::Document;
 use comity_core::share_row::StoredShare;
 use comity_core::{MemberId, RecordId, SpiffeId, Timestamp, VersionId};
 
@@ -257,7 +257,7 @@ pub enum RecordError {
     #[error("{id} was given to {party} on other terms after this was requested: to replace those, request it again")]
     OtherTermsSince { id: RecordId, party: MemberId },
     #[error("{id}: {reason}")]
-    NotAppended { id: RecordId, reason: comity_core::document::NotAppended },
+    NotAppended { id: RecordId, reason: comity_core::records::document::NotAppended },
     #[error("{id} is a {}, and the document is a {}", id.kind(), kind)]
     Kind { id: RecordId, kind: comity_core::RecordKind },
     #[error("{id} exists already: draw a fresh id")]

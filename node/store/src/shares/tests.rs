@@ -1,8 +1,8 @@
 use std::path::{Path, PathBuf};
 
 use comity_core::RecordKind;
-use comity_core::document::Document;
 use comity_core::erased_record::ErasedRecord;
+use comity_core::records::document::Document;
 use comity_core::release::ReleaseLevel;
 use comity_core::share_row::{Onward, ProvenCopy, ShareCap, ShareRow, StoreFacts, StoredShare};
 

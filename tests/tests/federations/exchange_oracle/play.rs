@@ -10,7 +10,7 @@ use std::time::Duration;
 use comity_app::{AppError, NewGrant, Withdrawal};
 use comity_core::access::Outcome;
 use comity_core::action::{Action, RecordAction};
-use comity_core::document::{DocumentVersion, GrantDecision, Stance};
+use comity_core::records::document::{DocumentVersion, GrantDecision, Stance};
 use comity_core::{MemberId, RecordId, Timestamp};
 use proptest::sample::Index;
 use serde_json::{Value, json};

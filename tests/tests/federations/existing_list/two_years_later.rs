@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use comity_core::Role::Operator;
 use comity_core::designation::Designation;
-use comity_core::proposal::{Proposal, PublicPart};
+use comity_core::records::proposal::{Proposal, PublicPart};
 use comity_core::subjects::subject::{NameKind, SourceRecord};
 use comity_core::{Marking, Tier};
 use comity_import::{Format, Progress};

@@ -89,7 +89,7 @@ fn sources(folder: &str) -> BTreeMap<String, String> {
 
 /// The types of each kind's document and of its view `read`, from the table of kinds. So a new kind is not missed.
 fn types_of_documents() -> BTreeSet<String> {
-    let table = fs::read_to_string(checkout().join("node/core/src/record_kinds.rs")).unwrap();
+    let table = fs::read_to_string(checkout().join("node/core/src/records/record_kinds.rs")).unwrap();
     let names = tokens(&table).into_iter().filter(|token| token.starts_with(char::is_uppercase) && *token != "Box");
     let types: BTreeSet<String> = names.map(str::to_owned).collect();
     assert!(types.contains("EvidenceRead"), "{types:?}");

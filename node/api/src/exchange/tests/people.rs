@@ -4,10 +4,10 @@ use comity_app::{AppError, ApprovalRequest, ApprovalView, Chosen, Decided, NewGr
 use comity_core::approval::CautionCode;
 use comity_core::canonical::Hex32;
 use comity_core::code::Code as _;
-use comity_core::conditions::ConditionChange;
-use comity_core::document::GrantDecision;
 use comity_core::list::{Choice, Consequence, EntryId};
 use comity_core::outcome::Outcome;
+use comity_core::records::conditions::ConditionChange;
+use comity_core::records::document::GrantDecision;
 use comity_core::release_preview::ReleasePreview;
 use comity_core::testing::member;
 use comity_core::{RecordId, RecordKind, SpiffeId, Timestamp};

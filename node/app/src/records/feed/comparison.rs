@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::document::LinkTarget;
+use comity_core::records::document::LinkTarget;
 use comity_core::{RecordId, SpiffeId, Timestamp};
 
 use crate::error::{AppError, InternalError};

@@ -1,8 +1,8 @@
 //! The calls of `RecordService`, except those that share.
 
-use comity_core::conditions::ConditionChange;
-use comity_core::document::{CustodyEvent, Document, LinkTarget, Stance};
 use comity_core::list::EntryId;
+use comity_core::records::conditions::ConditionChange;
+use comity_core::records::document::{CustodyEvent, Document, LinkTarget, Stance};
 use comity_core::{RecordId, RecordKind, VersionId, canonical};
 use comity_proto::v1;
 

@@ -148,8 +148,8 @@ fn codes(parties: &[MemberId]) -> impl Iterator<Item = &str> {
 #[cfg(test)]
 mod tests {
     use comity_core::action::RecordAction;
-    use comity_core::document::DocumentVersion;
     use comity_core::obstacle::Obstacle;
+    use comity_core::records::document::DocumentVersion;
     use comity_core::release::ReleaseLevel::Read;
 
     use super::*;

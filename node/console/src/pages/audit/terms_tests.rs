@@ -132,7 +132,10 @@ fn every_name_in_the_access_log_has_a_translation() {
     add("action", Port::ALL.iter().map(|port| port.action().to_owned()).collect());
     add("action", [PINS_APPLIED, PINS_FROM_FILE, SIGNED_OFF].map(str::to_owned).into());
     add("resource", [PINS, REVIEW].map(str::to_owned).into());
-    add("view", comity_core::clearance::changes::ClearanceEvent::ALL.iter().map(ToString::to_string).collect());
+    add(
+        "view",
+        comity_core::records::clearance::changes::ClearanceEvent::ALL.iter().map(ToString::to_string).collect(),
+    );
     add("view", PinEvent::ALL.iter().map(ToString::to_string).collect());
     add("view", vec![PRESENTED.to_owned()]);
     add("because", HardRule::ALL.map(|rule| rule.as_str().to_owned()).into());

@@ -1,7 +1,7 @@
 //! The rows of a brief about its subject: attacks and proceedings, and for a merger those of both entries.
 
 use comity_core::list::EntryId;
-use comity_core::proposal::{IncidentMention, PublicPart, SubjectEvent};
+use comity_core::records::proposal::{IncidentMention, PublicPart, SubjectEvent};
 
 use crate::case::{event_cell, incident_cell};
 use crate::gist::Excerpt;

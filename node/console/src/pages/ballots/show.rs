@@ -5,7 +5,7 @@ use comity_client::answer::{Ballot, BallotState, Consequences, Entry};
 use comity_client::{Coded, TabledText};
 use comity_core::consolidated_text::Amendment;
 use comity_core::list::{Consequence, Motion};
-use comity_core::proposal::PublicPart;
+use comity_core::records::proposal::PublicPart;
 
 use super::answer::{self, AnswerForm};
 use super::read::{read, title};

@@ -3,8 +3,8 @@
 use askama::Template;
 use comity_client::answer::{Entry, ProposalStatus, Record};
 use comity_core::consolidated_text::Amendment;
-use comity_core::document::ReadBody;
-use comity_core::proposal::PublicPart;
+use comity_core::records::document::ReadBody;
+use comity_core::records::proposal::PublicPart;
 
 use super::file::CaseFile;
 use crate::entry_search;

@@ -6,9 +6,9 @@ use comity_client::answer::{
     Titles,
 };
 use comity_core::consolidated_text::ConsolidatedText;
-use comity_core::document::LinkTarget;
 use comity_core::list::CaseId;
 use comity_core::reason::Reason;
+use comity_core::records::document::LinkTarget;
 use comity_core::{RecordId, RecordKind, Role};
 use futures::try_join;
 

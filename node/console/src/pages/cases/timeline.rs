@@ -6,9 +6,9 @@ use comity_client::answer::{
     Approval, ApprovalFilter, ApprovalState, Ballot, BallotKind, BallotState, Entry, EntryStatus, Record, RecordState,
 };
 use comity_core::action::{Act, ActKind};
-use comity_core::document::{GrantDecision, Stance, Title};
 use comity_core::list::Ground;
 use comity_core::news::may_precede;
+use comity_core::records::document::{GrantDecision, Stance, Title};
 use comity_core::{MemberId, RecordId};
 use jiff::Timestamp;
 use jiff::civil::Date;

@@ -2,7 +2,7 @@
 
 use comity_client::answer::Entry;
 use comity_core::list::PublishedEvent;
-use comity_core::proposal::SubjectEvent;
+use comity_core::records::proposal::SubjectEvent;
 use comity_core::subjects::subject::Subject;
 use comity_names::NameSearch;
 

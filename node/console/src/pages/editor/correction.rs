@@ -2,7 +2,7 @@
 
 use comity_client::CallError;
 use comity_client::answer::{Record, RecordChange};
-use comity_core::document::Document;
+use comity_core::records::document::Document;
 
 use crate::language::Language;
 use crate::page::Done;

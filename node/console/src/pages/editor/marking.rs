@@ -1,7 +1,7 @@
 //! The fields of a marking. Compartments and a national wording are not shown, and stay unchanged.
 
 use comity_client::answer::Record;
-use comity_core::marking::{Caveat, Handling, Marking, Tier};
+use comity_core::records::marking::{Caveat, Handling, Marking, Tier};
 use comity_core::{MemberId, RecordKind};
 
 use super::input::{Group, Input};

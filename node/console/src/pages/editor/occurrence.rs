@@ -1,7 +1,7 @@
 //! The date, place and agent of an attack, which an incident and a proposal's mention of one have in common.
 
-use comity_core::document::Incident;
-use comity_core::proposal::IncidentMention;
+use comity_core::records::document::Incident;
+use comity_core::records::proposal::IncidentMention;
 
 use super::input::Input;
 use super::reader::Reader;

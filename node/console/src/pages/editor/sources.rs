@@ -1,6 +1,6 @@
 //! The fields of the sources of a proposal or an incident.
 
-use comity_core::proposal::{Reliability, Source};
+use comity_core::records::proposal::{Reliability, Source};
 
 use super::input::{Group, Input};
 use super::reader::Reader;

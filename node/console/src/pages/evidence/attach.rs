@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use askama::Template;
 use comity_client::answer::Record;
-use comity_core::document::{Document, LinkTarget};
-use comity_core::proposal::Proposal;
+use comity_core::records::document::{Document, LinkTarget};
+use comity_core::records::proposal::Proposal;
 
 use super::targets::{self, ABOUT, Target};
 use crate::entry_search::CHOICES_MAX;

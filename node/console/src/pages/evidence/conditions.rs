@@ -2,7 +2,7 @@
 
 use comity_client::answer::Record;
 use comity_core::approval::CautionCode;
-use comity_core::conditions::ConditionChange;
+use comity_core::records::conditions::ConditionChange;
 
 use crate::language::Language;
 use crate::page::{Done, PageContent};

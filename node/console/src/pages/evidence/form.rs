@@ -1,6 +1,6 @@
 //! The pages of an evidence reference's task list. Its fingerprint and its handovers never change.
 
-use comity_core::document::{Document, Evidence};
+use comity_core::records::document::{Document, Evidence};
 
 use crate::language::Language;
 use crate::pages::editor::input::{Group, Input};

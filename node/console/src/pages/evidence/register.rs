@@ -2,7 +2,7 @@
 
 use askama::Template;
 use comity_client::answer::{Record, RecordFilter, RecordState};
-use comity_core::document::Evidence;
+use comity_core::records::document::Evidence;
 use comity_core::{RecordKind, Role};
 
 use super::targets::{self, ABOUT, Target};

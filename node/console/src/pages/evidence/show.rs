@@ -2,7 +2,7 @@
 
 use askama::Template;
 use comity_client::answer::Record;
-use comity_core::document::{Document, ReadBody, SourcesBody};
+use comity_core::records::document::{Document, ReadBody, SourcesBody};
 use comity_core::{RecordKind, Role};
 
 use super::targets::{self, Target};

@@ -2,8 +2,8 @@
 
 use comity_client::answer::{Entry, Record, RecordFilter, Titles};
 use comity_core::RecordKind;
-use comity_core::document::LinkTarget;
 use comity_core::entry_graph::EndStatus;
+use comity_core::records::document::LinkTarget;
 
 use crate::entry_search::{self, CHOICES_MAX};
 use crate::links::end_cell;

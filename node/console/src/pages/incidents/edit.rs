@@ -1,7 +1,7 @@
 //! Creates an incident, and edits it by its task list.
 
 use comity_client::answer::Record;
-use comity_core::document::{Document, Incident};
+use comity_core::records::document::{Document, Incident};
 use comity_core::{Marking, Role, Tier};
 
 use super::form;

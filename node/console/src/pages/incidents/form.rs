@@ -1,7 +1,7 @@
 //! The pages of an incident's task list.
 
-use comity_core::document::{Attribution, Document, Incident};
-use comity_core::proposal::IncidentMention;
+use comity_core::records::document::{Attribution, Document, Incident};
+use comity_core::records::proposal::IncidentMention;
 
 use crate::language::Language;
 use crate::pages::editor::input::{Group, Input};

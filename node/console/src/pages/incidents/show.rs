@@ -2,7 +2,7 @@
 
 use askama::Template;
 use comity_client::answer::{Record, RecordState};
-use comity_core::document::{Attribution, IncidentRead, LinkTarget, ReadBody, SourcesBody};
+use comity_core::records::document::{Attribution, IncidentRead, LinkTarget, ReadBody, SourcesBody};
 use comity_core::{RecordKind, Role};
 
 use super::form;

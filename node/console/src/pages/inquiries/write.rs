@@ -1,7 +1,7 @@
 //! Writes, edits and sends a request for assistance.
 
 use comity_client::answer::Record;
-use comity_core::document::{Document, Inquiry, IntendedUse};
+use comity_core::records::document::{Document, Inquiry, IntendedUse};
 use comity_core::{Marking, Tier};
 use jiff::Timestamp;
 use jiff::civil::Date;

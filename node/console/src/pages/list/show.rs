@@ -2,7 +2,7 @@
 
 use askama::Template;
 use comity_client::answer::Entry;
-use comity_core::document::LinkTarget;
+use comity_core::records::document::LinkTarget;
 use comity_core::{MemberId, Role};
 
 use super::entry::{is_annulled, name, status};

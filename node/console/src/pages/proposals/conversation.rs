@@ -4,8 +4,8 @@
 
 use askama::Template;
 use comity_client::answer::{AccessLevel, ProposalStatus, Record, RecordFilter, ReleasePreview, ShareRequest};
-use comity_core::document::{Document, LinkTarget, Opinion, ReadBody, Stance};
-use comity_core::marking::Marking;
+use comity_core::records::document::{Document, LinkTarget, Opinion, ReadBody, Stance};
+use comity_core::records::marking::Marking;
 use comity_core::{MemberId, RecordId, RecordKind, Role};
 use futures::future::try_join_all;
 

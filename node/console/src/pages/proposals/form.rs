@@ -10,8 +10,8 @@ pub(super) mod names;
 pub(super) mod statement;
 mod translations;
 
-use comity_core::document::Document;
-use comity_core::proposal::Proposal;
+use comity_core::records::document::Document;
+use comity_core::records::proposal::Proposal;
 
 use crate::language::Language;
 use crate::pages::editor::input::{Group, Input};

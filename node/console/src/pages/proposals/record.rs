@@ -1,9 +1,9 @@
 //! Reads the record that an address names, and describes who has it and on which terms.
 
 use comity_client::answer::Record;
-use comity_core::document::IntendedUse;
-use comity_core::marking::Handling;
-use comity_core::proposal::Proposal;
+use comity_core::records::document::IntendedUse;
+use comity_core::records::marking::Handling;
+use comity_core::records::proposal::Proposal;
 use comity_core::{MemberId, Role, VersionId};
 
 use crate::language::Language;

@@ -3,9 +3,9 @@
 use askama::Template;
 use comity_client::answer::{Entry, ProposalStatus, Record};
 use comity_core::approval::CautionCode;
-use comity_core::common_words::{common_words, in_public};
 use comity_core::consolidated_text::Amendment;
 use comity_core::list::{EntryId, Motion};
+use comity_core::records::common_words::{common_words, in_public};
 use futures::future::try_join_all;
 
 use super::record::{form_etag, own_proposal};

@@ -1,7 +1,7 @@
 //! The request for an originator's consent to use its record in proceedings.
 
 use comity_client::answer::{NewReleaseRequest, OnwardRelease};
-use comity_core::document::IntendedUse;
+use comity_core::records::document::IntendedUse;
 
 use super::release::{self, received};
 use crate::language::Language;

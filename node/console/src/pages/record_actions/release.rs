@@ -2,7 +2,7 @@
 
 use comity_client::answer::{NewReleaseRequest, OnwardRelease, Record};
 use comity_core::RecordId;
-use comity_core::document::IntendedUse;
+use comity_core::records::document::IntendedUse;
 
 use crate::language::{Language, capitalised};
 use crate::page::{Done, PageContent};

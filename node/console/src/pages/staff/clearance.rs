@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use comity_core::Tier;
-use comity_core::clearance::{Clearance, People};
-use comity_core::marking::Compartment;
+use comity_core::records::clearance::{Clearance, People};
+use comity_core::records::marking::Compartment;
 
 use super::table::StaffTable;
 use crate::language::Language;

@@ -1,6 +1,6 @@
 //! What a table of people changes for each person, for its approver.
 
-use comity_core::clearance::effects::{EffectiveRights, StaffEffect};
+use comity_core::records::clearance::effects::{EffectiveRights, StaffEffect};
 
 use crate::language::Language;
 use crate::parts::{Cell, Table};

@@ -1,6 +1,6 @@
 //! The form that adds, changes or removes one person.
 
-use comity_core::clearance::{Clearance, Person};
+use comity_core::records::clearance::{Clearance, Person};
 use comity_core::{Role, SpiffeId};
 
 use super::clearance;

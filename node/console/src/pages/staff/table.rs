@@ -2,7 +2,7 @@
 
 use comity_client::StatusCode;
 use comity_client::answer::Policy;
-use comity_core::clearance::People;
+use comity_core::records::clearance::People;
 
 use crate::page::Done;
 use crate::parts::{CompleteForm, Confirm, Item};

@@ -18,7 +18,7 @@ use crate::members::genesis::RosterMember;
 use crate::members::member::MemberId;
 use crate::members::roster::{MemberState, MemberStatus};
 use crate::members::rule::Rule;
-use crate::record::RecordId;
+use crate::records::record::RecordId;
 
 impl ListState {
     /// Whether an adopted ballot can still be carried out. Otherwise the reason why not.

@@ -9,7 +9,7 @@ use crate::list::entry_id::EntryId;
 use crate::members::genesis::RosterMember;
 use crate::members::member::MemberId;
 use crate::members::rule::{BallotKind, Rule};
-use crate::record::RecordId;
+use crate::records::record::RecordId;
 
 /// What the members vote on.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

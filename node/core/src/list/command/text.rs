@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::canonical::{self, Hex32};
 use crate::digest::sha256_of;
-use crate::proposal::{Proposal, PublicPart};
+use crate::records::proposal::{Proposal, PublicPart};
 use crate::subjects::subject::check_prose;
 use crate::violation::{FieldProblem, Violations};
 

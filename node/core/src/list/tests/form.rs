@@ -232,7 +232,7 @@ fn an_invalid_text_is_refused_even_if_signed() {
         valid.replace("DOE", "D\u{202E}OE"),
         valid.replace("DOE", &"D".repeat(501)),
         valid.replace(r#""statement_of_case":"Case 1.""#, r#""statement_of_case":"  ""#),
-        format!("{valid}{}", " ".repeat(crate::proposal::PublicPart::MAX_BYTES)),
+        format!("{valid}{}", " ".repeat(crate::records::proposal::PublicPart::MAX_BYTES)),
     ] {
         let text = PublicText { salt: Hex32([1; 32]), bytes: bad.into_bytes() };
         let command = history.federation.table_command(proposal_id(fr(), 1), &text, 1);
@@ -276,7 +276,7 @@ fn a_declared_text_version_is_checked_on_arrival_and_needs_newer_rules() {
     assert!(!String::from_utf8(command.to_payload()).unwrap().contains("text_version"));
     for (version, rules) in [(1, 3), (2, 3), (4, 4), (u32::MAX, u32::MAX)] {
         let Command::Table(table) = &mut command else { panic!() };
-        table.text_version = crate::document::DocumentVersion::new(version);
+        table.text_version = crate::records::document::DocumentVersion::new(version);
         let submission = history.federation.sign(&command, Some(text.clone()));
         let refusal = history.refuse(&submission);
         assert!(matches!(&refusal, Refusal::PublicPart(problem) if problem.contains("text_version")), "{refusal:?}");

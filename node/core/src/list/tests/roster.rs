@@ -2,11 +2,11 @@
 
 use super::{au, ca, de, four, fr};
 use crate::list::{BallotState, Choice, Motion, Refusal, Rejection, ReplacedKeys};
-use crate::marking::Tier;
 use crate::members::genesis::{Genesis, RosterMember};
 use crate::members::member::MemberId;
 use crate::members::roster::{MAX_INCARNATION, MemberStatus};
 use crate::members::rule::{BallotKind, Rule};
+use crate::records::marking::Tier;
 use crate::testing::{Federation, History, MemberKeys, Say, Snapshot, member, roster_member};
 
 fn nz() -> MemberId {

@@ -17,7 +17,7 @@ use crate::members::genesis::Genesis;
 use crate::members::member::MemberId;
 use crate::members::roster::MemberStatus;
 use crate::members::rule::{Rule, Rules};
-use crate::record::RecordId;
+use crate::records::record::RecordId;
 use crate::testing::ballot_id;
 use crate::timestamp::Timestamp;
 

@@ -1,7 +1,7 @@
 //! The key of an attack.
 
 use crate::canonical::Hex32;
-use crate::proposal::IncidentMention;
+use crate::records::proposal::IncidentMention;
 use crate::sha256;
 
 /// How many characters of a place's name are used in a key.

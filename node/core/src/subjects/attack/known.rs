@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::approval::CautionCode;
 use crate::edtf::DateRange;
 use crate::list::EntryId;
-use crate::proposal::IncidentMention;
+use crate::records::proposal::IncidentMention;
 use crate::subjects::attack::key::{hyphenated, key};
 
 /// The most other spellings that a warning names.

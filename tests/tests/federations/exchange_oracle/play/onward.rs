@@ -1,7 +1,7 @@
 //! Requests for onward release, their answers, grants and recalls.
 
-use comity_core::document::Purpose;
 use comity_core::reason::Reason;
+use comity_core::records::document::Purpose;
 
 use super::*;
 

@@ -1,7 +1,7 @@
 //! One case from its draft to its erasure, with a canary word (`~`) in every free text.
 
 use comity_core::Role::Operator;
-use comity_core::document::known_fields::{PUBLIC_FIELDS, RECORD_FIELDS};
+use comity_core::records::document::known_fields::{PUBLIC_FIELDS, RECORD_FIELDS};
 use serde_json::{Value, json};
 
 use super::typist::{Typist, text_at};

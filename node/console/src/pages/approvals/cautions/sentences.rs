@@ -2,10 +2,10 @@
 
 use comity_client::Coded;
 use comity_core::approval::{ApprovalWarning, CautionCode};
-use comity_core::document::IntendedUse;
 use comity_core::list::{BallotId, EntryId};
-use comity_core::proposal::IncidentMention;
-use comity_core::proposal::lost::Parts;
+use comity_core::records::document::IntendedUse;
+use comity_core::records::proposal::IncidentMention;
+use comity_core::records::proposal::lost::Parts;
 use comity_core::{MemberId, RecordId, Timestamp};
 
 use super::words::Words;

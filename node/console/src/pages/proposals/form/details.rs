@@ -1,6 +1,6 @@
 //! The pages with what identifies a subject, and with the less usual details that official lists bring.
 
-use comity_core::proposal::Proposal;
+use comity_core::records::proposal::Proposal;
 use comity_core::subjects::subject::{Craft, Programme, Subject, SubjectKind, gender_code};
 
 use super::{addresses, documents, links};

@@ -1,6 +1,6 @@
 //! The fields for the warrants, judgments and other events that concern a subject.
 
-use comity_core::proposal::{Proposal, SubjectEvent};
+use comity_core::records::proposal::{Proposal, SubjectEvent};
 
 use crate::case::event_cell;
 use crate::pages::editor::input::{Group, Input};

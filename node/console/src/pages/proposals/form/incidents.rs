@@ -2,8 +2,8 @@
 
 use comity_client::answer::{ListedAttack, Record, RecordFilter};
 use comity_core::RecordKind;
-use comity_core::document::Document;
-use comity_core::proposal::{IncidentMention, Proposal};
+use comity_core::records::document::Document;
+use comity_core::records::proposal::{IncidentMention, Proposal};
 use comity_core::subjects::attack;
 use comity_core::subjects::subject::Slug;
 

@@ -1,6 +1,6 @@
 //! The page with the kind of subject and its names. Each sort of name has a field of its own.
 
-use comity_core::proposal::Proposal;
+use comity_core::records::proposal::Proposal;
 use comity_core::subjects::subject::{Name, NameKind, NameQuality, Subject, SubjectKind};
 
 use crate::language::Language;

@@ -1,7 +1,7 @@
 //! The page with the subject's involvement, the statement of case and the measures sought.
 
 use comity_core::gaps::with_statement;
-use comity_core::proposal::{Involvement, MeasureSought, Proposal};
+use comity_core::records::proposal::{Involvement, MeasureSought, Proposal};
 
 use super::translations;
 use crate::language::Language;

@@ -1,6 +1,6 @@
 //! The fields for the language of a statement of case, and for its translations.
 
-use comity_core::proposal::{Proposal, Translation};
+use comity_core::records::proposal::{Proposal, Translation};
 use comity_core::subjects::subject::Slug;
 
 use crate::language::Language;

@@ -1,0 +1,15 @@
+//! What a member writes and keeps on its own node: the kinds of record, their documents, their markings, and who is
+//! cleared for them.
+
+pub mod bag;
+pub mod clearance;
+pub mod common_words;
+pub mod conditions;
+pub mod delisting;
+pub mod document;
+pub(crate) mod document_version;
+pub mod marking;
+pub mod mentioned_ids;
+pub mod proposal;
+pub mod record;
+pub(crate) mod record_kinds;
