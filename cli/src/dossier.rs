@@ -9,9 +9,9 @@ use clap::Subcommand;
 use comity_client::dossier::Choices;
 use comity_core::RecordId;
 use comity_core::approval::ApprovalId;
-use comity_core::dossier::Addressee;
 use comity_core::list::EntryId;
 use comity_core::records::document::IntendedUse;
+use comity_core::sharing::dossier::Addressee;
 use comity_offline::failure::Failure;
 
 use crate::refusal::CallContext;

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::policy_preview::{GainedRecords, PolicyPreview};
-use comity_core::release::ReleaseLevel;
+use comity_core::sharing::policy_preview::{GainedRecords, PolicyPreview};
+use comity_core::sharing::release::ReleaseLevel;
 use comity_core::{MemberId, RecordId, counted};
 use comity_offline::member_codes::joined;
 use comity_offline::page::Page;

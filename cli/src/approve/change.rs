@@ -6,7 +6,7 @@ use comity_core::action::Action;
 use comity_core::approval::{Change, Details, RecordDetails};
 use comity_core::consolidated_text::Amendment;
 use comity_core::edtf::DateRange;
-use comity_core::release_preview::ReleasePreview;
+use comity_core::sharing::release_preview::ReleasePreview;
 use comity_core::word_runs::differing_places;
 use comity_offline::member_codes;
 use comity_offline::page::{Page, Style};

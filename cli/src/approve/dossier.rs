@@ -4,7 +4,7 @@ use comity_client::answer::OmittedRecord;
 use comity_core::RecordId;
 use comity_core::action::{Action, RecordAction};
 use comity_core::approval::Details;
-use comity_core::dossier::WhyOmitted;
+use comity_core::sharing::dossier::WhyOmitted;
 use comity_offline::page::{Page, one_line};
 
 use crate::session::Session;

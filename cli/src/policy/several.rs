@@ -5,7 +5,7 @@ use comity_client::answer::PoliciesRequest;
 use comity_core::MemberId;
 use comity_core::approval::CautionCode;
 use comity_core::members::party_group::PartyOrGroup;
-use comity_core::policy_preview::PolicyPreview;
+use comity_core::sharing::policy_preview::PolicyPreview;
 use comity_offline::failure::Failure;
 use comity_offline::page::{Page, Style};
 use serde::Serialize;

@@ -2,7 +2,7 @@
 
 use comity_client::answer::{AccessLevel, Explanation, PolicyState, PolicyTest, Simulation, Truth};
 use comity_core::counted;
-use comity_core::obstacle::Obstacle;
+use comity_core::sharing::obstacle::Obstacle;
 use comity_core::{MemberId, RecordId, RecordKind, Role};
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;

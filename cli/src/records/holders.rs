@@ -1,7 +1,7 @@
 //! Who has a record, in words.
 
 use comity_client::answer::{AccessLevel, Holder, Record};
-use comity_core::holder::HolderState;
+use comity_core::sharing::holder::HolderState;
 
 use crate::when;
 

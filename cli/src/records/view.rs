@@ -120,8 +120,8 @@ mod tests {
 
     #[test]
     fn a_warning_says_whether_a_policy_or_an_old_node_is_the_obstacle() {
-        use comity_core::obstacle::Obstacle;
         use comity_core::records::document::DocumentVersion;
+        use comity_core::sharing::obstacle::Obstacle;
         let (party, record) = ("DE".parse().unwrap(), "FR-O-8K3M9QXT2V4N6R7W".parse().unwrap());
         let warning = |obstacle: Obstacle| {
             let obstacle = Some(Coded { english: obstacle.to_string(), code: Some(obstacle) });

@@ -14,7 +14,7 @@ use comity_consensus::time_to_carry;
 use comity_core::MemberId;
 use comity_core::peer_problem::ExchangeProblem;
 use comity_core::records::document::DocumentVersion;
-use comity_core::view::ITEM_MAX_BYTES;
+use comity_core::sharing::view::ITEM_MAX_BYTES;
 use comity_proto::v1;
 use comity_proto::v1::exchange_request::Message as Ask;
 use comity_proto::v1::exchange_response::Message as Answer;

@@ -15,7 +15,7 @@ use comity_core::records::document::{
     Document, Grant, GrantDecision, IntendedUse, Purpose, ReadBody, Request, answer_marking,
 };
 use comity_core::records::marking::Handling;
-use comity_core::release::Share;
+use comity_core::sharing::release::Share;
 use comity_core::{
     FieldProblem, KnownSync, Marking, MemberId, RecordId, RecordKind, SpiffeId, Timestamp, VersionId, Violations,
 };

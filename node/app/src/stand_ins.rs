@@ -2,8 +2,8 @@
 
 use comity_core::action::{Action, RecordAction};
 use comity_core::approval::ApprovalKind;
-use comity_core::dossier::{Addressee, Selection};
 use comity_core::records::clearance::Clearance;
+use comity_core::sharing::dossier::{Addressee, Selection};
 use comity_core::{RecordId, SpiffeId, Timestamp, VersionId, canonical};
 use comity_store::NationalStore;
 use comity_store::approvals::NewApproval;

@@ -4,11 +4,11 @@ use std::time::Duration;
 
 use comity_core::approval::{ApprovalId, ApprovalKind, Details};
 use comity_core::canonical::Hex32;
-use comity_core::dossier::{Addressee, DossierChange, Selection};
 use comity_core::export::ListExport;
 use comity_core::list::EntryId;
 use comity_core::reason::Reason;
 use comity_core::records::document::{Document, Evidence, IntendedUse};
+use comity_core::sharing::dossier::{Addressee, DossierChange, Selection};
 use comity_core::{RecordId, sha256};
 use comity_proto::v1;
 use jiff::Timestamp;

@@ -2,7 +2,7 @@
 
 use askama::Template;
 use comity_client::answer::{ApplicantCopy, ExportedRecord, ExportedVersion};
-use comity_core::release::ReleaseLevel;
+use comity_core::sharing::release::ReleaseLevel;
 
 use crate::language::{Language, capitalised};
 use crate::parts::{Fact, facts_of};

@@ -1,7 +1,7 @@
 //! Why a share gives a partner nothing now.
 
 use comity_core::MemberId;
-use comity_core::no_access::NoAccess;
+use comity_core::sharing::no_access::NoAccess;
 
 use crate::language::Language;
 use crate::parts::Tone;

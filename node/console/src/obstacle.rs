@@ -1,8 +1,8 @@
 //! Why a partner would see nothing of a record.
 
 use comity_client::Coded;
-use comity_core::no_access::NoAccess;
-use comity_core::obstacle::Obstacle;
+use comity_core::sharing::no_access::NoAccess;
+use comity_core::sharing::obstacle::Obstacle;
 
 use crate::language::Language;
 use crate::texts::{fill, texts};

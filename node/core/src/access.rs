@@ -26,7 +26,7 @@ use crate::members::member::MemberId;
 use crate::members::spiffe::SpiffeId;
 use crate::merkle;
 use crate::records::record::{RecordId, VersionId};
-use crate::release::HardRule;
+use crate::sharing::release::HardRule;
 use crate::timestamp::Timestamp;
 
 /// The result of an access.

@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 
 use crate::RecordId;
 use crate::action::{Action, CommandAction, RecallAction, RecordAction};
-use crate::dossier::Omission;
 use crate::list::{BallotId, EntryId};
 use crate::records::document::Purpose;
+use crate::sharing::dossier::Omission;
 
 /// The placeholder for an erased text. It is not empty, so that actions and documents stay valid.
 pub const ERASED_TEXT: &str = "(erased)";

@@ -2,8 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::dossier::Addressee;
 use crate::list::{BallotId, EntryId};
+use crate::sharing::dossier::Addressee;
 use crate::{MemberId, RecordId};
 
 crate::code::codes! {

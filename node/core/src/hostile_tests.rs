@@ -16,9 +16,9 @@ use crate::members::genesis::Genesis;
 use crate::merkle;
 use crate::records::proposal::{Proposal, PublicPart};
 use crate::records::record::{RecordId, RecordKind, VersionId};
-use crate::release::ReleaseLevel;
+use crate::sharing::release::ReleaseLevel;
+use crate::sharing::view::{Change, PAGE_TYPE, PageItem, PageStatement, SealedItem, Views, verify_page};
 use crate::testing::{Depth, Federation, History, MemberKeys, member, public_text};
-use crate::view::{Change, PAGE_TYPE, PageItem, PageStatement, SealedItem, Views, verify_page};
 
 pub(crate) const PROPOSAL: &str = r#"{"title":"Case of Ada","marking":{"tier":"confidential","caveats":["orcon"],"releasable_to":["DE","OPCW"],
 "compartments":["ALPHA"],"handling":"with_consent","national":"CONFIDENTIEL"},"subject":{"kind":"person","names":[

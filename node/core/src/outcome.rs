@@ -10,9 +10,9 @@ use crate::edtf::PartialDate;
 use crate::erasure::ErasureResidue;
 use crate::list::{BallotId, BallotOutcome, Choice, EntryId, MeasureId};
 use crate::members::member::MemberId;
-use crate::no_access::NoAccess;
 use crate::reason::Reason;
 use crate::records::record::{RecordId, VersionId};
+use crate::sharing::no_access::NoAccess;
 use crate::timestamp::Timestamp;
 
 crate::code::codes! {

@@ -9,12 +9,12 @@ use jiff::civil::Date;
 
 use crate::access::certificate::Port;
 use crate::code::Code as _;
-use crate::dossier::DossierChange;
 use crate::gaps::GapKind;
 use crate::list::{BallotId, EntryId, Measure, Motion};
 use crate::members::party_group::GroupName;
-use crate::no_access::NoAccess;
 use crate::quarter::Quarter;
+use crate::sharing::dossier::DossierChange;
+use crate::sharing::no_access::NoAccess;
 use crate::subjects::subject::{Slug, SourceRecord};
 use crate::{MemberId, RecordId, SpiffeId, Timestamp};
 

@@ -5,8 +5,8 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::dossier::{Difference, Differences, DossierChange};
 use comity_core::list::{EntryId, PublishedEvent};
+use comity_core::sharing::dossier::{Difference, Differences, DossierChange};
 use comity_core::{MemberId, Timestamp};
 
 use crate::files::named_entries;

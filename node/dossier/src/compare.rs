@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::dossier::Difference;
+use comity_core::sharing::dossier::Difference;
 
 use crate::facts::Facts;
 

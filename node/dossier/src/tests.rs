@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use comity_core::canonical::Hex32;
-use comity_core::dossier::{Addressee, Chosen, Selection};
 use comity_core::entry_graph::EntryGraph;
 use comity_core::export::VerifiedList;
 use comity_core::list::{EntryId, Ground, Motion, Publication};
 use comity_core::members::contact::Contact;
 use comity_core::records::document::{Document, IntendedUse};
+use comity_core::sharing::dossier::{Addressee, Chosen, Selection};
 use comity_core::testing::{Depth, Federation, History};
 use comity_core::{MemberId, RecordKind, VersionId, sha256};
 use serde_json::{Value, json};

@@ -1,7 +1,7 @@
 //! Sorts policies by the actions in their scope, so that Cedar does not evaluate those that are about another action.
 
 use cedar_policy::{ActionConstraint, EntityUid, Policy, PolicySet};
-use comity_core::release::ReleaseLevel;
+use comity_core::sharing::release::ReleaseLevel;
 
 /// For each action, the policies that can apply to it. Cedar checks the scope of a policy before its conditions, so a policy for another
 /// action neither applies nor fails.

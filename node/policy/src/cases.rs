@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use comity_core::records::marking::{Caveat, Compartment, Handling};
-use comity_core::release::{Party, RecordHeader, ReleaseLevel, Share};
+use comity_core::sharing::release::{Party, RecordHeader, ReleaseLevel, Share};
 use comity_core::{FieldProblem, Marking, MemberId, RecordId, RecordKind, Tier, Timestamp, Violations, canonical};
 use serde::Deserialize;
 

@@ -1,7 +1,7 @@
 //! What a party gains and loses of one record by a new policy or a share: [`deliver`] now, and whenever a rule ends.
 
 use comity_core::Timestamp;
-use comity_core::release::{PartyStatus, ReleaseLevel};
+use comity_core::sharing::release::{PartyStatus, ReleaseLevel};
 
 use crate::delivery::{Cap, Delivery, DeliveryInputs, Loss, PartyCopyState, Permission, deliver};
 

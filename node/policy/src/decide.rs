@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use cedar_policy::{Authorizer, Response};
-use comity_core::no_access::NoAccess;
-use comity_core::release::{HardRule, Party, PartyStatus, RecordHeader, ReleaseLevel, Share, hard_rules};
+use comity_core::sharing::no_access::NoAccess;
+use comity_core::sharing::release::{HardRule, Party, PartyStatus, RecordHeader, ReleaseLevel, Share, hard_rules};
 use comity_core::{MemberId, Timestamp};
 
 pub(crate) use memory::{Answer, Verdict};

@@ -1,9 +1,9 @@
 //! What a party gets of a record. The sender of pages and every answer to a person ask [`deliver`].
 
 use comity_core::list::EntryId;
-use comity_core::no_access::NoAccess;
-use comity_core::release::{PartyStatus, ReleaseLevel, Share};
-use comity_core::share_row::{ReportedCopy, ShareRow};
+use comity_core::sharing::no_access::NoAccess;
+use comity_core::sharing::release::{PartyStatus, ReleaseLevel, Share};
+use comity_core::sharing::share_row::{ReportedCopy, ShareRow};
 use comity_core::{Timestamp, VersionId};
 
 /// What the hard rules and the policy allow an active party, or why they allow nothing.

@@ -5,7 +5,7 @@ mod missing;
 mod parts;
 
 use cedar_policy::Effect;
-use comity_core::release::{HardRule, Party, RecordHeader, ReleaseLevel, Share};
+use comity_core::sharing::release::{HardRule, Party, RecordHeader, ReleaseLevel, Share};
 use comity_core::{MemberId, Timestamp};
 
 pub use self::explanation::{ActionState, Condition, Conjunct, Explanation, PolicyState, RuleState};

@@ -1,7 +1,7 @@
 //! The decision for the node's own people.
 
 use comity_core::records::clearance::{Clearance, Lacking};
-use comity_core::release::{HardRule, RecordHeader, ReleaseLevel};
+use comity_core::sharing::release::{HardRule, RecordHeader, ReleaseLevel};
 use comity_core::{MemberId, Role, Timestamp};
 
 use crate::decide::Decision;

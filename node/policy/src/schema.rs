@@ -6,7 +6,7 @@ use std::sync::LazyLock;
 use cedar_policy::{
     Context, Entities, Entity, EntityId, EntityTypeName, EntityUid, Request, RestrictedExpression, Schema,
 };
-use comity_core::release::{Party, RecordHeader, ReleaseLevel};
+use comity_core::sharing::release::{Party, RecordHeader, ReleaseLevel};
 use comity_core::{MemberId, Tier};
 
 /// The schema for policies, in Cedar's syntax, with a comment for each attribute.
@@ -112,7 +112,7 @@ fn set<'a>(values: impl Iterator<Item = &'a str>) -> RestrictedExpression {
 #[cfg(test)]
 mod tests {
     use comity_core::records::document::DocumentVersion;
-    use comity_core::release::PartyStatus;
+    use comity_core::sharing::release::PartyStatus;
     use comity_core::{Marking, RecordId, RecordKind};
 
     use super::*;

@@ -10,7 +10,7 @@ use comity_core::erased_record::{ERASED_TEXT, ErasedRecord};
 use comity_core::gaps::GapId;
 use comity_core::records::document::{Document, Recall};
 use comity_core::records::marking::{Marking, Tier};
-use comity_core::share_row::ShareEvent;
+use comity_core::sharing::share_row::ShareEvent;
 use comity_core::{RecordId, SpiffeId, Timestamp, VersionId};
 
 use crate::boxed::boxed;

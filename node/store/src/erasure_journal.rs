@@ -11,7 +11,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use comity_core::canonical::Hex32;
 use comity_core::erased_record::ErasedRecord;
-use comity_core::share_row::ShareLine;
+use comity_core::sharing::share_row::ShareLine;
 use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 
 use crate::error::StoreError;

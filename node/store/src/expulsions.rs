@@ -1,6 +1,6 @@
 //! The shares from before their party's expulsion.
 
-use comity_core::share_row::ShareEvent;
+use comity_core::sharing::share_row::ShareEvent;
 use comity_core::{MemberId, RecordId};
 
 use crate::boxed::boxed;

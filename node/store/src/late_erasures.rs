@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::share_row::{ShareEvent, ShareLine};
+use comity_core::sharing::share_row::{ShareEvent, ShareLine};
 use comity_core::{MemberId, RecordId, Timestamp};
 
 use crate::access_log::AccessLogError;

@@ -1,7 +1,7 @@
 use comity_core::canonical::Hex32;
 use comity_core::records::document::Document;
-use comity_core::release::ReleaseLevel;
-use comity_core::share_terms::ShareTerms;
+use comity_core::sharing::release::ReleaseLevel;
+use comity_core::sharing::share_terms::ShareTerms;
 use comity_core::{RecordKind, VersionId};
 
 use super::*;
@@ -142,7 +142,7 @@ async fn a_recall_is_sent_at_any_position_until_it_is_answered() {
     assert_eq!(told(5, 70).await, [first]);
     let second = recalls.start(recall(2, record("FR", 9))).await.unwrap().recall;
     assert_eq!(told(1, 71).await, [second, first], "what is new comes first");
-    recalls.answered(de, first, comity_core::recall::Answer::Destroyed, vec![1], at(72)).await.unwrap();
+    recalls.answered(de, first, comity_core::sharing::recall::Answer::Destroyed, vec![1], at(72)).await.unwrap();
     assert_eq!(told(5, 200).await, [second]);
 }
 
@@ -399,7 +399,7 @@ async fn a_party_that_holds_a_recalled_record_again_is_asked_again() {
     outbox.note_held(de, held_by(&[9]), HeldDecisions::default(), at(1)).await.unwrap();
     let recall = recalls.start(recall(1, gone)).await.unwrap().recall;
     recalls.to_send(de, 0, 10, at(2)).await.unwrap();
-    recalls.answered(de, recall, comity_core::recall::Answer::Destroyed, vec![1], at(3)).await.unwrap();
+    recalls.answered(de, recall, comity_core::sharing::recall::Answer::Destroyed, vec![1], at(3)).await.unwrap();
     assert_eq!(recalls.to_send(de, 5, 10, at(100)).await.unwrap(), []);
     outbox.note_held(de, held_by(&[9]), HeldDecisions::default(), at(101)).await.unwrap();
     let told = recalls.to_send(de, 5, 10, at(102)).await.unwrap();
@@ -414,7 +414,7 @@ async fn a_copy_that_was_retained_before_a_loss_is_still_held() {
     test.share(1, 1, &["DE"]).await;
     told(&test, de).await;
     let started = test.store.recalls().start(recall(2, record("FR", 1))).await.unwrap();
-    let retained = comity_core::recall::Answer::Retained;
+    let retained = comity_core::sharing::recall::Answer::Retained;
     test.store.recalls().answered(de, started.recall, retained, vec![1], at(55)).await.unwrap();
 
     outbox.resume_after_unknown(de, arrival(7, vec![1]), None).await.unwrap();

@@ -24,8 +24,8 @@ pub(crate) mod types;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::share_row::ShareRow;
-use comity_core::view::Views;
+use comity_core::sharing::share_row::ShareRow;
+use comity_core::sharing::view::Views;
 use comity_core::{MemberId, RecordId, Timestamp};
 use tokio::sync::watch;
 

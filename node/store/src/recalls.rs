@@ -9,9 +9,9 @@ pub(crate) mod reasons;
 pub(crate) mod received;
 mod types;
 
-use comity_core::recall::Answer;
 use comity_core::records::document::Document;
-use comity_core::share_row::ShareEvent;
+use comity_core::sharing::recall::Answer;
+use comity_core::sharing::share_row::ShareEvent;
 use comity_core::{MemberId, RecordId, Timestamp};
 
 pub use holds::{CopyHold, RetainedCopy};

@@ -16,11 +16,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::canonical::Hex32;
 use comity_core::records::document::{Document, LinkTarget};
-use comity_core::share_row::ShareEvent;
-use comity_core::share_terms::ShareTerms;
+use comity_core::sharing::share_row::ShareEvent;
+use comity_core::sharing::share_terms::ShareTerms;
 use comity_core::{MemberId, RecordId, RecordKind, Timestamp, VersionId};
 
-pub use comity_core::share_row::{Onward, StoredShare};
+pub use comity_core::sharing::share_row::{Onward, StoredShare};
 pub use ended_terms::EndedTermsByParty;
 pub use later_decisions::LaterDecision;
 pub use types::{

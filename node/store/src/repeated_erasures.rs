@@ -1,7 +1,7 @@
 //! Does again what the file of erasures names, in a database that comes from a copy.
 
 use comity_core::Timestamp;
-use comity_core::share_row::ShareEvent;
+use comity_core::sharing::share_row::ShareEvent;
 
 use crate::database::Connection;
 use crate::erasure_journal::Lines;

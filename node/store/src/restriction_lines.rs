@@ -7,9 +7,9 @@ use std::collections::BTreeSet;
 use std::fmt;
 use std::str::FromStr;
 
-use comity_core::dossier::Chosen;
 use comity_core::list::EntryId;
 use comity_core::records::document::IntendedUse;
+use comity_core::sharing::dossier::Chosen;
 use comity_core::{RecordId, SpiffeId, Timestamp, VersionId};
 
 use crate::error::StoreError;

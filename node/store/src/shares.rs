@@ -8,7 +8,7 @@ pub(crate) mod table;
 
 use std::collections::BTreeSet;
 
-use comity_core::share_row::{LaterDecision, ShareEvent, ShareLine, Transition, next};
+use comity_core::sharing::share_row::{LaterDecision, ShareEvent, ShareLine, Transition, next};
 use comity_core::{MemberId, RecordId, Timestamp};
 
 use self::table::Rows;

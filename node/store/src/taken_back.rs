@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::share_row::{ShareEvent, ShareLine};
+use comity_core::sharing::share_row::{ShareEvent, ShareLine};
 use comity_core::{RecordId, Timestamp, VersionId};
 
 use crate::columns;

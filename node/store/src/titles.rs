@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::view::{Change, ReadView, ViewName};
+use comity_core::sharing::view::{Change, ReadView, ViewName};
 use comity_core::{RecordId, RecordKind};
 
 use crate::boxed::boxed;

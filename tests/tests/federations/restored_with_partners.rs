@@ -11,7 +11,7 @@ use crate::restored::{
     until_held, until_warned,
 };
 use crate::support::{PATIENCE, Setup};
-use comity_core::view::Change;
+use comity_core::sharing::view::Change;
 use comity_core::{RecordId, Role, Tier};
 use comity_proto::v1::RecordKind;
 use comity_proto::v1::exchange_request::Message as Ask;

@@ -2,7 +2,7 @@
 
 use comity_core::FieldProblem;
 use comity_core::canonical::Hex32;
-use comity_core::view::{PAGE_MAX_ITEMS, ProvenItem, SealedItem};
+use comity_core::sharing::view::{PAGE_MAX_ITEMS, ProvenItem, SealedItem};
 use comity_proto::v1;
 use tonic::Status;
 

@@ -2,7 +2,7 @@
 
 use comity_app::Simulation;
 use comity_core::members::party_group::PartyGroup;
-use comity_core::policy_preview::PolicyPreview;
+use comity_core::sharing::policy_preview::PolicyPreview;
 use comity_policy::{CaseOutcome, Explanation, PolicyState};
 use comity_proto::v1;
 

@@ -5,12 +5,12 @@ use comity_app::{
     ShownRecord,
 };
 use comity_core::access::AccessedResource;
-use comity_core::holder::Holder;
-use comity_core::no_access::NoAccess;
 use comity_core::records::document::Purpose;
-use comity_core::release::ReleaseLevel;
-use comity_core::release_preview::ReleasePreview;
-use comity_core::share_terms::ShareTerms;
+use comity_core::sharing::holder::Holder;
+use comity_core::sharing::no_access::NoAccess;
+use comity_core::sharing::release::ReleaseLevel;
+use comity_core::sharing::release_preview::ReleasePreview;
+use comity_core::sharing::share_terms::ShareTerms;
 use comity_core::{Cause, MemberId, RecordKind, Timestamp};
 use comity_proto::v1;
 use comity_store::lost::LostRecord;

@@ -7,7 +7,7 @@ mod people;
 mod run;
 mod steps;
 
-use comity_core::release::ReleaseLevel;
+use comity_core::sharing::release::ReleaseLevel;
 use proptest::prelude::*;
 use proptest::test_runner::Config;
 

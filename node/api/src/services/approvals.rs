@@ -13,7 +13,7 @@ use comity_core::canonical;
 use comity_core::code::Code as _;
 use comity_core::list::Motion;
 use comity_core::outcome::Outcome;
-use comity_core::release_preview::ReleasePreview;
+use comity_core::sharing::release_preview::ReleasePreview;
 use comity_proto::v1;
 use tokio::sync::oneshot;
 use tonic::{Request, Response, Status};

@@ -7,7 +7,7 @@ use comity_core::access::AccessedResource;
 use comity_core::action::BulkErasure;
 use comity_core::approval::ApprovalId;
 use comity_core::holdings::{Ended, NotSearched, inventory};
-use comity_core::release::ReleaseLevel;
+use comity_core::sharing::release::ReleaseLevel;
 use comity_core::{FieldProblem, RecordId, canonical};
 use comity_names::{Fit, NameSearch};
 use comity_proto::v1;

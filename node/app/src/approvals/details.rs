@@ -6,7 +6,7 @@ use comity_core::approval::Details;
 use comity_core::list::Statement;
 use comity_core::records::document::Document;
 use comity_core::records::proposal::PublicPart;
-use comity_core::view::ViewName;
+use comity_core::sharing::view::ViewName;
 use comity_core::{FieldProblem, MemberId, RecordId, Role, SpiffeId, Violations, counted};
 use comity_store::approvals::ApprovalState;
 

@@ -3,8 +3,8 @@
 use comity_core::action::{Action, RecordAction};
 use comity_core::approval::CautionCode;
 use comity_core::records::document::{Document, GrantDecision};
-use comity_core::release::Share;
-use comity_core::release_preview::ReleasePreview;
+use comity_core::sharing::release::Share;
+use comity_core::sharing::release_preview::ReleasePreview;
 use comity_core::{MemberId, RecordId, SpiffeId};
 use comity_store::approvals::Approval;
 

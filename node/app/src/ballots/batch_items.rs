@@ -8,7 +8,7 @@ use comity_core::canonical::Hex32;
 use comity_core::list::{Ballot, Entry, EntryId, ListState, PublicText};
 use comity_core::reason::Reason;
 use comity_core::records::proposal::{Proposal, PublicPart};
-use comity_core::view::Views;
+use comity_core::sharing::view::Views;
 use comity_core::{RecordId, SpiffeId};
 use comity_store::records::StoredRecord;
 

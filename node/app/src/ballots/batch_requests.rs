@@ -6,8 +6,8 @@ use comity_core::action::{Action, BatchAction, BatchKind, CommandAction};
 use comity_core::approval::LeftOut;
 use comity_core::list::{Ballot, Choice, EntryId, Measure, MeasureId, Refusal};
 use comity_core::reason::Reason;
+use comity_core::sharing::view::Views;
 use comity_core::tabled_together::BallotClass;
-use comity_core::view::Views;
 use comity_core::{FieldProblem, RecordId, SpiffeId, VersionId, Violations, canonical, counted};
 use comity_store::records::StoredRecord;
 

@@ -9,7 +9,7 @@ use comity_core::list::{
 };
 use comity_core::reason::Reason;
 use comity_core::records::document::DocumentVersion;
-use comity_core::view::{Views, commitment};
+use comity_core::sharing::view::{Views, commitment};
 use comity_core::{FieldProblem, KeyId, VersionId, Violations, sha256};
 use comity_store::records::StoredRecord;
 

@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::list::{Ballot, BallotState, EntryId, ListState, Motion};
 use comity_core::news::may_precede;
-use comity_core::no_access::NoAccess;
 use comity_core::records::delisting::DelistingRequest;
 use comity_core::records::document::ReadBody;
+use comity_core::sharing::no_access::NoAccess;
 use comity_core::{MemberId, RecordId, RecordKind, SpiffeId, Timestamp};
 
 use crate::boxed::boxed;

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::dossier::{DossierChange, WhyOmitted};
+use comity_core::sharing::dossier::{DossierChange, WhyOmitted};
 use comity_core::{Timestamp, VersionId};
 
 use crate::dossiers::omissions::OmittedRecord;

@@ -4,10 +4,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::dossier::{Omission, Selection, WhyOmitted};
 use comity_core::list::{Case, CaseId};
 use comity_core::news::may_precede;
 use comity_core::records::document::LinkTarget;
+use comity_core::sharing::dossier::{Omission, Selection, WhyOmitted};
 use comity_core::{Marking, RecordId, RecordKind, SpiffeId, Timestamp, VersionId};
 use comity_store::approvals::Approval;
 use comity_store::markings::MarkedVersion;

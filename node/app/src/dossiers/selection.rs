@@ -3,12 +3,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::action::RecordAction;
-use comity_core::dossier::{Addressee, Chosen, Omission, Omitted, Selection};
 use comity_core::list::{EntryId, EntryStatus};
 use comity_core::reason::Reason;
 use comity_core::records::clearance::Clearance;
 use comity_core::records::document::{IntendedUse, LinkTarget};
 use comity_core::records::marking::Handling;
+use comity_core::sharing::dossier::{Addressee, Chosen, Omission, Omitted, Selection};
 use comity_core::{FieldProblem, RecordId, RecordKind, SpiffeId, Violations, counted};
 use comity_store::records::StoredRecord;
 

@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::access::TAKEN_BACK;
-use comity_core::no_access::NoAccess;
 use comity_core::records::document::LinkTarget;
-use comity_core::release::{Party, ReleaseLevel};
+use comity_core::sharing::no_access::NoAccess;
+use comity_core::sharing::release::{Party, ReleaseLevel};
 use comity_core::{MemberId, RecordId};
 use comity_policy::{Delivery, DeliveryInputs, Level, PartyCopyState};
 use comity_store::outbox::DeliveryCandidate;

@@ -1,9 +1,9 @@
 //! The result of the release decision on a record.
 
 use comity_core::Timestamp;
-use comity_core::no_access::NoAccess;
 use comity_core::records::document::LinkTarget;
-use comity_core::view::Terms;
+use comity_core::sharing::no_access::NoAccess;
+use comity_core::sharing::view::Terms;
 use comity_policy::Delivery;
 use comity_store::outbox::{DeliveryCandidate, Numbered, PartyAccess};
 

@@ -3,7 +3,7 @@
 //! INVARIANT: it gets only retractions: of what people took back, and of the items that it has not acknowledged. All
 //! other changes stay queued until its readmission, because a retraction would tell it what has changed.
 
-use comity_core::release::Party;
+use comity_core::sharing::release::Party;
 use comity_store::outbox::{Numbered, ReleasedChange};
 
 use crate::error::{AppError, InternalError};

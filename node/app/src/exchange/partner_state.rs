@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use comity_core::peer_problem::ExchangeProblem;
-use comity_core::view::PAGE_MAX_ITEMS;
+use comity_core::sharing::view::PAGE_MAX_ITEMS;
 use comity_core::{RecordId, Timestamp, VersionId};
 use comity_store::outbox::DeliveryCandidate;
 use tokio::sync::Semaphore;

@@ -2,7 +2,7 @@
 
 use comity_core::access::{self, AccessRecord, AccessedResource, ExchangedPage};
 use comity_core::dsse::Envelope;
-use comity_core::view::{
+use comity_core::sharing::view::{
     self, Change, DiscoverView, PageStatement, ProvenItem, ReceiptStatement, SealedItem, sign_receipt, verify_page,
 };
 use comity_core::warning::Warning;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use comity_core::RecordId;
-use comity_core::release::Party;
+use comity_core::sharing::release::Party;
 use comity_store::outbox::{DeliveryCandidate, Numbered, ReleasedChange};
 
 use crate::error::{AppError, InternalError};

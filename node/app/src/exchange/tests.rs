@@ -1,11 +1,11 @@
 use comity_core::access::Outcome;
 use comity_core::approval::CautionCode;
 use comity_core::list::Ground;
-use comity_core::obstacle::Obstacle;
 use comity_core::records::document::DocumentVersion;
-use comity_core::release_preview::ReleasePreview;
+use comity_core::sharing::obstacle::Obstacle;
+use comity_core::sharing::release_preview::ReleasePreview;
+use comity_core::sharing::view::{Change, PageItem, ViewName};
 use comity_core::testing::member;
-use comity_core::view::{Change, PageItem, ViewName};
 use comity_core::{RecordId, RecordKind, canonical};
 use comity_store::access_log::AccessFilter;
 use serde_json::json;

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use comity_core::action::{PlannedReply, RecordAction, SharedVersion};
 use comity_core::reason::Reason;
 use comity_core::records::document::{Document, InquiryReply, answer_marking};
-use comity_core::release::Share;
+use comity_core::sharing::release::Share;
 use comity_core::{Cause, FieldProblem, MemberId, RecordId, RecordKind, SpiffeId, VersionId, Violations, counted};
 use comity_store::records::{NewRecord, NewShare, StoredRecord, StoredShare};
 

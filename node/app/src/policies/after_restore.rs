@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::holder::AfterRestore;
-use comity_core::no_access::NoAccess;
 use comity_core::reason::Reason;
-use comity_core::share_terms::ShareTerms;
+use comity_core::sharing::holder::AfterRestore;
+use comity_core::sharing::no_access::NoAccess;
+use comity_core::sharing::share_terms::ShareTerms;
 use comity_core::{MemberId, RecordId};
 use comity_policy::{Delivery, DeliveryInputs, PartyCopyState};
 use comity_store::outbox::DeliveryCandidate;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::no_access::NoAccess;
+use comity_core::sharing::no_access::NoAccess;
 use comity_core::{Marking, MemberId, RecordId, RecordKind, SpiffeId};
 use comity_policy::Delivery;
 

@@ -2,10 +2,10 @@
 //!
 //! INVARIANT: a link to an annulled proposal may be hidden, so only this file tells anybody of that cause.
 
-use comity_core::no_access::NoAccess;
-use comity_core::obstacle::Obstacle;
 use comity_core::records::document::LinkTarget;
-use comity_core::release::{Party, ReleaseLevel};
+use comity_core::sharing::no_access::NoAccess;
+use comity_core::sharing::obstacle::Obstacle;
+use comity_core::sharing::release::{Party, ReleaseLevel};
 use comity_core::{RecordId, RecordKind, SpiffeId};
 use comity_policy::{Delivery, DeliveryInputs};
 use comity_store::markings::MarkedVersion;

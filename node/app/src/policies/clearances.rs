@@ -3,7 +3,7 @@
 use comity_core::access::AccessedResource;
 use comity_core::reason::Reason;
 use comity_core::records::clearance::{Clearance, People};
-use comity_core::release::{RecordHeader, ReleaseLevel};
+use comity_core::sharing::release::{RecordHeader, ReleaseLevel};
 use comity_core::warning::Warning;
 use comity_core::{Marking, MemberId, RecordId, Role, SpiffeId, Tier, Timestamp};
 use comity_policy::Held;

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::records::document::DocumentVersion;
-use comity_core::release::{Party, RecordHeader, ReleaseLevel};
+use comity_core::sharing::release::{Party, RecordHeader, ReleaseLevel};
 use comity_core::{RecordId, Timestamp};
 use comity_policy::{
     Comparison, Delivery, DeliveryInputs, Explanation, Level, PartyCopyState, Permission, Policies as PolicySet, Step,

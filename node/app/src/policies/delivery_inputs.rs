@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::release::{Party, PartyStatus};
-use comity_core::share_row::ShareRow;
+use comity_core::sharing::release::{Party, PartyStatus};
+use comity_core::sharing::share_row::ShareRow;
 use comity_core::{MemberId, RecordId};
 use comity_policy::{DeliveryInputs, HeldCopy, Loss, LostCopy, PartyCopyState, Pauses, ShareState};
 use comity_store::outbox::{DeliveryCandidate, LastItem, ResumePoint};

@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use comity_core::approval::CautionCode;
-use comity_core::no_access::NoAccess;
-use comity_core::obstacle::Obstacle;
 use comity_core::reason::Reason;
 use comity_core::records::document::Document;
-use comity_core::release::{Party, PartyStatus, ReleaseLevel, Share};
-use comity_core::release_preview::ReleasePreview;
+use comity_core::sharing::no_access::NoAccess;
+use comity_core::sharing::obstacle::Obstacle;
+use comity_core::sharing::release::{Party, PartyStatus, ReleaseLevel, Share};
+use comity_core::sharing::release_preview::ReleasePreview;
 use comity_core::{MemberId, RecordId, SpiffeId};
 use comity_policy::{Delivery, DeliveryInputs, Explanation, deliver, gains_by_share};
 use comity_store::outbox::DeliveryCandidate;

@@ -4,9 +4,9 @@
 
 use comity_core::action::PolicyAction;
 use comity_core::approval::CautionCode;
-use comity_core::obstacle::Obstacle;
-use comity_core::release::{Party, PartyStatus, ReleaseLevel};
-use comity_core::release_preview::ReleasePreview;
+use comity_core::sharing::obstacle::Obstacle;
+use comity_core::sharing::release::{Party, PartyStatus, ReleaseLevel};
+use comity_core::sharing::release_preview::ReleasePreview;
 use comity_core::{MemberId, RecordId, SpiffeId};
 use comity_policy::{
     Cap, CaseOutcome, Cases, Change, Comparison, DeliveryInputs, InvalidPolicy, PartnerPolicy, Policies as PolicySet,

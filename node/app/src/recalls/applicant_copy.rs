@@ -1,6 +1,6 @@
 //! All that is kept of an own record, for the copy that a person may ask for.
 
-use comity_core::dossier::Addressee;
+use comity_core::sharing::dossier::Addressee;
 use comity_core::{Marking, RecordId, RecordKind, SpiffeId, Timestamp, VersionId};
 use comity_store::outbox::Release;
 use serde_json::{Value, json};

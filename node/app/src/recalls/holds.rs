@@ -3,8 +3,8 @@
 use comity_core::action::RecallAction;
 use comity_core::outcome::Outcome;
 use comity_core::reason::Reason;
-use comity_core::recall::{Answer, BECAUSE_MAX_CHARS};
-use comity_core::view::ItemDocument;
+use comity_core::sharing::recall::{Answer, BECAUSE_MAX_CHARS};
+use comity_core::sharing::view::ItemDocument;
 use comity_core::{FieldProblem, RecordId, SpiffeId, Violations};
 use comity_store::markings::MarkedVersion;
 use comity_store::recalls::{CopyHold, RetainedCopy};

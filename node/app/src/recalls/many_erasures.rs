@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use comity_core::action::{BulkErasure, RecallAction};
 use comity_core::erasure::{ErasureObstacle, ErasureResidue, PlannedErasure};
 use comity_core::reason::Reason;
-use comity_core::recall::Answer;
 use comity_core::records::document::Document;
+use comity_core::sharing::recall::Answer;
 use comity_core::{FieldProblem, Marking, RecordId, SpiffeId, VersionId, Violations, counted};
 use comity_store::records::StoredRecord;
 

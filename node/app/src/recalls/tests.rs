@@ -1,5 +1,5 @@
 use comity_core::Tier;
-use comity_core::recall::Answer;
+use comity_core::sharing::recall::Answer;
 use comity_core::testing::{member, proposal_id};
 use comity_store::access_log::AccessFilter;
 use comity_store::recalls::PartyAnswer;

@@ -2,7 +2,7 @@
 
 use comity_core::access::AccessedResource;
 use comity_core::dsse::Envelope;
-use comity_core::recall::{RecallStatement, sign_recall, verify_answer};
+use comity_core::sharing::recall::{RecallStatement, sign_recall, verify_answer};
 use comity_core::{FieldProblem, MemberId, Violations};
 use comity_store::recalls::{RecallError, ReceivedRecall};
 use tokio::sync::watch;

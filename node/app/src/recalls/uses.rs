@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 
 use comity_core::action::{Action, RecallAction, RecordAction};
-use comity_core::dossier::{DossierChange, has_expired};
 use comity_core::erased_record::ErasedRecord;
 use comity_core::erasure::ErasureObstacle;
 use comity_core::list::{Ballot, BallotState, Case, CaseId, EntryId, ListState, is_proposal_of_annulled};
 use comity_core::records::document::{Document, LinkTarget};
+use comity_core::sharing::dossier::{DossierChange, has_expired};
 use comity_core::{RecordId, RecordKind, SpiffeId};
 use comity_store::approvals::{Approval, ApprovalState};
 use comity_store::records::StoredRecord;

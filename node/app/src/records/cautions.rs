@@ -8,7 +8,7 @@ use comity_core::canonical;
 use comity_core::records::document::{Document, ReadBody};
 use comity_core::records::proposal::PublicPart;
 use comity_core::same_subject::SuppressionList;
-use comity_core::view::{ReadView, ViewName};
+use comity_core::sharing::view::{ReadView, ViewName};
 use comity_core::{RecordId, RecordKind, SpiffeId};
 use comity_store::approvals::Approval;
 

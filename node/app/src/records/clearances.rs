@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use comity_core::records::document::{Document, LinkTarget};
-use comity_core::release::{RecordHeader, ReleaseLevel};
+use comity_core::sharing::release::{RecordHeader, ReleaseLevel};
 use comity_core::{Marking, RecordId, RecordKind, SpiffeId, Timestamp, VersionId};
 use comity_policy::Held;
 use comity_store::markings::MarkedVersion;

@@ -8,7 +8,7 @@ use comity_core::list::{EntryId, ListState};
 use comity_core::members::calendar::days_after;
 use comity_core::news::may_precede;
 use comity_core::records::document::{Document, LinkTarget};
-use comity_core::view::{Change, LinksView, ViewName};
+use comity_core::sharing::view::{Change, LinksView, ViewName};
 use comity_core::{FieldProblem, RecordId, RecordKind, SpiffeId, Timestamp, Violations, canonical};
 use comity_store::NationalStore;
 use comity_store::copies::ReceivedPage;

@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::holder::{Holder, HolderState};
 use comity_core::reason::Reason;
+use comity_core::sharing::holder::{Holder, HolderState};
 use comity_core::{Marking, MemberId, RecordId, SpiffeId, Timestamp};
 use comity_policy::Delivery;
 use comity_store::outbox::SentCopy;

@@ -1,9 +1,9 @@
 //! A node whose store has the version that DE holds, and has lost the share.
 
 use comity_core::approval::CautionCode;
-use comity_core::holder::AfterRestore;
 use comity_core::reason::Reason;
-use comity_core::release::ReleaseLevel;
+use comity_core::sharing::holder::AfterRestore;
+use comity_core::sharing::release::ReleaseLevel;
 use comity_core::task::{TaskKind, Tick};
 use comity_core::testing::member;
 use comity_core::{RecordId, Timestamp};

@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 
 use comity_core::approval::CautionCode;
 use comity_core::erasure::ErasureResidue;
-use comity_core::holder::AfterRestore;
-use comity_core::obstacle::Obstacle;
 use comity_core::reason::Reason;
 use comity_core::records::document::{GrantDecision, IntendedUse};
-use comity_core::release::ReleaseLevel;
+use comity_core::sharing::holder::AfterRestore;
+use comity_core::sharing::obstacle::Obstacle;
+use comity_core::sharing::release::ReleaseLevel;
 use comity_core::testing::member;
 use comity_core::{MemberId, RecordId, RecordKind, Timestamp, VersionId};
 use comity_store::outbox::{HeldDecisions, HeldRecord, PartyAccess, PartyPosition, Restored};

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use comity_core::action::CommandAction;
-use comity_core::holder::Holder;
 use comity_core::list::BallotId;
-use comity_core::no_access::NoAccess;
+use comity_core::sharing::holder::Holder;
+use comity_core::sharing::no_access::NoAccess;
 use comity_core::{MemberId, RecordId, SpiffeId};
 use comity_store::records::StoredRecord;
 

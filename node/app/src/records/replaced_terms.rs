@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use comity_core::action::RecordAction;
 use comity_core::approval::CautionCode;
-use comity_core::holder::AfterRestore;
 use comity_core::reason::Reason;
 use comity_core::records::document::{Document, Purpose};
-use comity_core::share_terms::{EndedTerms, KnownTerms, ShareTerms};
+use comity_core::sharing::holder::AfterRestore;
+use comity_core::sharing::share_terms::{EndedTerms, KnownTerms, ShareTerms};
 use comity_core::{Marking, MemberId, RecordId, SpiffeId, Timestamp, VersionId};
 use comity_store::approvals::Approval;
 use comity_store::records::{NewShare, StoredRecord, StoredShare};

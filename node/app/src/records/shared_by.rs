@@ -2,7 +2,7 @@
 
 use comity_core::action::RecordAction;
 use comity_core::records::document::GrantDecision;
-use comity_core::share_terms::ShareTerms;
+use comity_core::sharing::share_terms::ShareTerms;
 use comity_core::{MemberId, RecordId};
 
 /// The existing records that an action shares, and with whom.

@@ -4,13 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::action::{RecordAction, SharedVersion};
 use comity_core::approval::CautionCode;
-use comity_core::no_access::NoAccess;
-use comity_core::obstacle::Obstacle;
 use comity_core::outcome::{Outcome, PartlyHidden};
 use comity_core::reason::Reason;
 use comity_core::records::document::{Document, IntendedUse};
-use comity_core::release::Share;
-use comity_core::release_preview::ReleasePreview;
+use comity_core::sharing::no_access::NoAccess;
+use comity_core::sharing::obstacle::Obstacle;
+use comity_core::sharing::release::Share;
+use comity_core::sharing::release_preview::ReleasePreview;
 use comity_core::{FieldProblem, Marking, MemberId, RecordId, SpiffeId, Timestamp, VersionId, Violations};
 use comity_store::records::StoredRecord;
 

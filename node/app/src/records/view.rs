@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::holder::{Holder, HolderState};
 use comity_core::list::BallotId;
-use comity_core::no_access::NoAccess;
 use comity_core::records::document::{LinkTarget, ReadBody, Title};
-use comity_core::view::{Change, DiscoverView, ItemDocument, LinksView, ReadView, ViewName};
+use comity_core::sharing::holder::{Holder, HolderState};
+use comity_core::sharing::no_access::NoAccess;
+use comity_core::sharing::view::{Change, DiscoverView, ItemDocument, LinksView, ReadView, ViewName};
 use comity_core::{Marking, MemberId, RecordId, RecordKind, Timestamp, VersionId};
 use comity_names::without_accents;
 use comity_store::copies::StoredCopy;

@@ -1,7 +1,7 @@
 //! The tasks to tell an authority what has changed since it got a dossier.
 
-use comity_core::dossier::Addressee;
 use comity_core::list::EntryId;
+use comity_core::sharing::dossier::Addressee;
 use comity_core::task::TaskKind;
 
 use crate::dossiers::given::{ChangeView, DossierView};

@@ -1,6 +1,6 @@
 //! How much of a record a partner may see.
 
-use comity_core::release::ReleaseLevel;
+use comity_core::sharing::release::ReleaseLevel;
 
 use crate::wire::states;
 

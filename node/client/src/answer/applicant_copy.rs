@@ -1,6 +1,6 @@
 //! What a member keeps of some records, for the person whom they are about.
 
-use comity_core::release::ReleaseLevel;
+use comity_core::sharing::release::ReleaseLevel;
 use comity_core::{Marking, MemberId, RecordId, RecordKind, canonical};
 use comity_proto::v1;
 use jiff::Timestamp;

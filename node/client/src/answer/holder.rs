@@ -1,6 +1,6 @@
 //! Who holds this member's records, and the request to take some back from one party.
 
-use comity_core::holder::HolderState;
+use comity_core::sharing::holder::HolderState;
 use comity_core::{MemberId, RecordId, VersionId};
 use comity_proto::v1;
 use jiff::Timestamp;

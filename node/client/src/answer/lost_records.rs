@@ -1,7 +1,7 @@
 //! What partners hold of this member's records that its node's store has lost.
 
-use comity_core::holder::AfterRestore;
 use comity_core::records::document::{IntendedUse, Purpose, Title};
+use comity_core::sharing::holder::AfterRestore;
 use comity_core::{MemberId, RecordId};
 use comity_proto::v1;
 use jiff::Timestamp;

@@ -1,7 +1,7 @@
 //! A record that a dossier omits.
 
 use comity_core::RecordId;
-use comity_core::dossier::WhyOmitted;
+use comity_core::sharing::dossier::WhyOmitted;
 use serde::Serialize;
 
 use crate::coded::Coded;

@@ -1,7 +1,7 @@
 //! Trials of policies: test cases, explanations, and what a change would do.
 
 use comity_core::approval::CautionCode;
-use comity_core::obstacle::Obstacle;
+use comity_core::sharing::obstacle::Obstacle;
 use comity_core::{MemberId, RecordId, canonical};
 use comity_proto::v1;
 use jiff::Timestamp;

@@ -1,7 +1,7 @@
 //! Recalls by this member and by partners.
 
 use comity_core::approval::CautionCode;
-use comity_core::dossier::Addressee;
+use comity_core::sharing::dossier::Addressee;
 use comity_core::{MemberId, RecordId, SpiffeId, VersionId};
 use comity_proto::v1;
 use jiff::Timestamp;
@@ -247,7 +247,7 @@ impl ReceivedRecall {
 
 #[cfg(test)]
 mod tests {
-    use comity_core::recall::Answer;
+    use comity_core::sharing::recall::Answer;
 
     use super::*;
 

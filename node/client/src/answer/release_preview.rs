@@ -1,7 +1,7 @@
 //! Sharing records, and what each partner would see of them.
 
 use comity_core::approval::CautionCode;
-use comity_core::obstacle::Obstacle;
+use comity_core::sharing::obstacle::Obstacle;
 use comity_core::{MemberId, RecordId, VersionId};
 use comity_proto::v1;
 use jiff::Timestamp;

@@ -4,11 +4,11 @@ use comity_core::access::{
     APPROVAL_SETTLED, APPROVER_PREFIX, AccessRecord, AccessedResource, BEGIN_PREFIX, NOT_RELEASED, NOTHING_SHOWN,
     Outcome, PAGE_SENT, RECORD_ERASED, SEGMENT_ARCHIVED, TABLED,
 };
-use comity_core::dossier::AUTHORITY_PREFIX;
 use comity_core::list::EntryId;
 use comity_core::members::pins::{PINS_APPLIED, PINS_FROM_FILE};
 use comity_core::records::clearance::changes::ClearanceEvent;
 use comity_core::rpc::{Recording, Rpc};
+use comity_core::sharing::dossier::AUTHORITY_PREFIX;
 use comity_core::{RecordId, Role};
 use jiff::ToSpan as _;
 use jiff::civil::Date;

@@ -6,8 +6,8 @@ use crate::action::about::About;
 use crate::action::act::{Act, ActKind};
 use crate::approval_kind::ApprovalKind;
 use crate::canonical::Hex32;
-use crate::dossier::Selection;
 use crate::records::document::{CustodyEvent, Grant, GrantDecision, InquiryReply, Purpose};
+use crate::sharing::dossier::Selection;
 use crate::{MemberId, RecordId, RecordKind, Timestamp, VersionId};
 
 /// A decision on who gets a record.

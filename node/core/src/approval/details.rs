@@ -7,16 +7,16 @@ use crate::action::Action;
 use crate::canonical::{self, Hex32};
 use crate::consolidated_text::{Amendment, ConsolidatedText, MergerInputs};
 use crate::digest::sha256;
-use crate::dossier::Addressee;
 use crate::erasure::{ErasureResidue, PlannedErasure};
 use crate::list::{Choice, Measure, Motion};
 use crate::members::member::MemberId;
-use crate::policy_preview::{GainedRecords, PolicyPreview};
 use crate::records::document::{Document, Stance};
 use crate::records::proposal::PublicPart;
 use crate::records::record::{RecordId, RecordKind};
-use crate::release_preview::ReleasePreview;
-use crate::view::ViewName;
+use crate::sharing::dossier::Addressee;
+use crate::sharing::policy_preview::{GainedRecords, PolicyPreview};
+use crate::sharing::release_preview::ReleasePreview;
+use crate::sharing::view::ViewName;
 
 /// INVARIANT: unknown fields are refused at every level, so that a client that reads these fields has seen everything.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

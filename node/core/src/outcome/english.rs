@@ -6,9 +6,9 @@ use crate::approval::CautionCode;
 use crate::count::counted;
 use crate::list::BallotId;
 use crate::members::member::MemberId;
-use crate::no_access::NoAccess;
 use crate::outcome::{BallotAfter, NodeAfterLoss, NotInForce, Outcome, PartlyHidden};
 use crate::records::record::RecordId;
+use crate::sharing::no_access::NoAccess;
 
 impl fmt::Display for Outcome {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -6,10 +6,10 @@ use crate::canonical::Hex32;
 use crate::erasure::ErasureResidue;
 use crate::list::{BallotOutcome, Choice, EntryId, MeasureId};
 use crate::members::member::MemberId;
-use crate::no_access::NoAccess;
 use crate::outcome::{BallotAfter, NodeAfterLoss, NotInForce, Outcome, PartlyHidden};
 use crate::reason::Reason;
 use crate::records::record::RecordId;
+use crate::sharing::no_access::NoAccess;
 use crate::timestamp::Timestamp;
 
 impl Outcome {

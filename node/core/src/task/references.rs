@@ -64,8 +64,8 @@ mod tests {
 
     use super::*;
     use crate::code::{Code as _, RawCode};
-    use crate::dossier::DossierChange;
     use crate::list::Motion;
+    use crate::sharing::dossier::DossierChange;
 
     #[test]
     fn every_kind_refers_to_each_record_entry_and_ballot_among_its_arguments() {

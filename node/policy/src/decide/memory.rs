@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use std::sync::{Arc, PoisonError, RwLock};
 
 use comity_core::MemberId;
-use comity_core::release::{Party, RecordHeader, ReleaseLevel};
+use comity_core::sharing::release::{Party, RecordHeader, ReleaseLevel};
 
 /// The answer of the policies for one action.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -2,7 +2,7 @@ use std::collections::BTreeSet;
 
 use comity_core::records::document::DocumentVersion;
 use comity_core::records::marking::{Caveat, Handling};
-use comity_core::release::PartyStatus;
+use comity_core::sharing::release::PartyStatus;
 use comity_core::{Marking, RecordId, RecordKind, Tier};
 use proptest::prelude::*;
 

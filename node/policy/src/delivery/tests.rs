@@ -7,7 +7,7 @@ mod world;
 use std::collections::{BTreeMap, VecDeque};
 
 use comity_core::Timestamp;
-use comity_core::share_terms::KnownTerms;
+use comity_core::sharing::share_terms::KnownTerms;
 
 use self::events::Event;
 use self::world::{Line, Noted, Policy, Sharing, Terms, Version, View, World, now, rule_end};

@@ -1,7 +1,7 @@
 //! What an explanation contains.
 
-use comity_core::obstacle::Obstacle;
-use comity_core::release::{HardRule, ReleaseLevel};
+use comity_core::sharing::obstacle::Obstacle;
+use comity_core::sharing::release::{HardRule, ReleaseLevel};
 use comity_core::{MemberId, RecordId, Timestamp};
 
 use crate::decide::Decision;

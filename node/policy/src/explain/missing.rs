@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::obstacle::{NearPermit, Obstacle};
-use comity_core::release::{HardRule, Party, PartyStatus, RecordHeader, ReleaseLevel, Share};
+use comity_core::sharing::obstacle::{NearPermit, Obstacle};
+use comity_core::sharing::release::{HardRule, Party, PartyStatus, RecordHeader, ReleaseLevel, Share};
 
 use super::explanation::{ActionState, Condition, Explanation, PolicyState};
 use crate::probe::Truth;

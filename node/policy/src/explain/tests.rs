@@ -1,5 +1,5 @@
 use comity_core::records::document::DocumentVersion;
-use comity_core::release::PartyStatus;
+use comity_core::sharing::release::PartyStatus;
 use comity_core::testing::tries;
 use comity_core::{Marking, RecordId, RecordKind, Tier};
 use proptest::prelude::*;

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use cedar_policy::{Entities, PolicySet};
 use comity_core::records::document::DocumentVersion;
 use comity_core::records::marking::{Caveat, Compartment, Handling};
-use comity_core::release::{Party, PartyStatus, RecordHeader, ReleaseLevel};
+use comity_core::sharing::release::{Party, PartyStatus, RecordHeader, ReleaseLevel};
 use comity_core::{Marking, MemberId, RecordId, RecordKind, Tier};
 
 use super::mentions::{Aspect, Mentions};

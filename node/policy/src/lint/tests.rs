@@ -1,7 +1,7 @@
 use cedar_policy::PolicySet;
 use comity_core::records::document::DocumentVersion;
 use comity_core::records::marking::{Caveat, Handling};
-use comity_core::release::{Party, PartyStatus, RecordHeader, ReleaseLevel};
+use comity_core::sharing::release::{Party, PartyStatus, RecordHeader, ReleaseLevel};
 use comity_core::testing::tries;
 use comity_core::{Marking, MemberId, RecordId, RecordKind, Tier};
 use proptest::prelude::*;

@@ -1,5 +1,5 @@
 use comity_core::records::document::DocumentVersion;
-use comity_core::release::{Party, PartyStatus, RecordHeader, Share};
+use comity_core::sharing::release::{Party, PartyStatus, RecordHeader, Share};
 use comity_core::{Marking, RecordId, RecordKind, Tier};
 use proptest::prelude::*;
 

@@ -1,7 +1,7 @@
 //! What outlasts a copy: its version if it must be retained, and the consent to use it in proceedings.
 
 use comity_core::records::document::{IntendedUse, Purpose};
-use comity_core::view::{Change, ItemDocument, PageItem, ViewName};
+use comity_core::sharing::view::{Change, ItemDocument, PageItem, ViewName};
 use comity_core::{Marking, RecordId, Timestamp};
 
 use super::item::{discover_of, open_item, seal_item};

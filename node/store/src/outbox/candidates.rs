@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::records::document::LinkTarget;
-use comity_core::share_row::ShareRow;
+use comity_core::sharing::share_row::ShareRow;
 use comity_core::{MemberId, RecordId};
 
 use crate::columns::{self, sql_limit};

@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::holder::{Holder, HolderState};
-use comity_core::recall::Answer;
-use comity_core::release::ReleaseLevel;
+use comity_core::sharing::holder::{Holder, HolderState};
+use comity_core::sharing::recall::Answer;
+use comity_core::sharing::release::ReleaseLevel;
 use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 
 use super::handle::Outbox;

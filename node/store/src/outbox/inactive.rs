@@ -1,6 +1,6 @@
 //! What a suspended or expelled party is still sent: the retractions of what people have taken back.
 
-use comity_core::share_row::ShareEvent;
+use comity_core::sharing::share_row::ShareEvent;
 use comity_core::{MemberId, RecordId, Timestamp};
 
 use super::handle::Outbox;

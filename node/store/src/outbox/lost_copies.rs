@@ -3,7 +3,7 @@
 //! INVARIANT: a report of the present version stands for a lost share, and goes when that version is replaced. Any
 //! other report stands for a lost version, of which the party may have the last copy.
 
-use comity_core::share_row::ShareEvent;
+use comity_core::sharing::share_row::ShareEvent;
 use comity_core::{MemberId, RecordId, Timestamp};
 
 use super::handle::Outbox;

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::canonical::Hex32;
-use comity_core::release::ReleaseLevel;
+use comity_core::sharing::release::ReleaseLevel;
 use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 
 use super::types::{Decided, Numbered, OutboxError, ReleasedChange};

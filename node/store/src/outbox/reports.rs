@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::records::document::Document;
-use comity_core::share_row::{ProvenCopy, ShareEvent};
+use comity_core::sharing::share_row::{ProvenCopy, ShareEvent};
 use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 
 use super::queue;

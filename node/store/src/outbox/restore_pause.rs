@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::share_row::ShareEvent;
+use comity_core::sharing::share_row::ShareEvent;
 use comity_core::{MemberId, RecordId, Timestamp};
 
 use crate::boxed::boxed;

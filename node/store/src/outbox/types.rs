@@ -6,8 +6,8 @@ use std::sync::Arc;
 
 use comity_core::canonical::Hex32;
 use comity_core::records::document::{DocumentVersion, LinkTarget};
-use comity_core::release::ReleaseLevel;
-use comity_core::share_row::{ReportedCopy, StoredShare};
+use comity_core::sharing::release::ReleaseLevel;
+use comity_core::sharing::share_row::{ReportedCopy, StoredShare};
 use comity_core::{Marking, MemberId, RecordId, Timestamp, VersionId};
 
 use crate::error::StoreError;

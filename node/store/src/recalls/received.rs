@@ -1,6 +1,6 @@
 //! Recalls by partners.
 
-use comity_core::recall::Answer;
+use comity_core::sharing::recall::Answer;
 use comity_core::{MemberId, RecordId, Timestamp};
 
 use super::holds::{self, CopyHold, RetainedCopy};

@@ -1,6 +1,6 @@
 //! What the store keeps of a copy that must be retained, and what a restore does with shares that were ended.
 
-use comity_core::recall::Answer;
+use comity_core::sharing::recall::Answer;
 
 use super::{CopyHold, NewAnswer, NewReceivedRecall};
 use crate::copies::tests::{page_of, retractions};

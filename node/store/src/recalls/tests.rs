@@ -1,5 +1,5 @@
 use comity_core::RecordKind;
-use comity_core::release::ReleaseLevel;
+use comity_core::sharing::release::ReleaseLevel;
 use comity_testkit::wait_until;
 
 use super::*;

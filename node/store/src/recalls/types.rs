@@ -1,6 +1,6 @@
 //! The types that the store of recalls takes and returns.
 
-use comity_core::recall::Answer;
+use comity_core::sharing::recall::Answer;
 use comity_core::{Marking, MemberId, RecordId, SpiffeId, Timestamp};
 
 use crate::error::StoreError;

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::share_terms::EndedTerms;
+use comity_core::sharing::share_terms::EndedTerms;
 use comity_core::{MemberId, RecordId};
 
 use crate::columns;

@@ -1,6 +1,6 @@
 //! Finds the decisions on shares that people have made since an approval was requested.
 
-use comity_core::share_row;
+use comity_core::sharing::share_row;
 use comity_core::{MemberId, RecordId};
 
 use super::types::{NewShare, RecordError};

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::share_terms::ShareTerms;
+use comity_core::sharing::share_terms::ShareTerms;
 use comity_core::{MemberId, RecordId};
 
 use super::rows;

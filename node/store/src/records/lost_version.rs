@@ -3,7 +3,7 @@
 //! INVARIANT: the version from the backup has no share, and gets none until a person has saved the record again.
 
 use comity_core::RecordId;
-use comity_core::share_row::ShareEvent;
+use comity_core::sharing::share_row::ShareEvent;
 
 use super::rows::{self, LostVersionState};
 use super::types::{LostVersion, RecordError, StoredRecord};

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::list::EntryId;
-use comity_core::release::ReleaseLevel;
-use comity_core::share_row::{ShareCap, ShareEvent};
+use comity_core::sharing::release::ReleaseLevel;
+use comity_core::sharing::share_row::{ShareCap, ShareEvent};
 use comity_core::{MemberId, RecordId, Timestamp};
 
 use crate::boxed::boxed;

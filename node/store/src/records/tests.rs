@@ -1,5 +1,5 @@
-use comity_core::release::ReleaseLevel;
-use comity_core::view::Views;
+use comity_core::sharing::release::ReleaseLevel;
+use comity_core::sharing::view::Views;
 
 use super::*;
 use crate::outbox::{Decided, PartyAccess, ReleasedChange};

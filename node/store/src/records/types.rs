@@ -6,7 +6,7 @@ use std::str::FromStr;
 
 use comity_core::canonical::Hex32;
 use comity_core::records::document::Document;
-use comity_core::share_row::StoredShare;
+use comity_core::sharing::share_row::StoredShare;
 use comity_core::{MemberId, RecordId, SpiffeId, Timestamp, VersionId};
 
 use crate::error::StoreError;

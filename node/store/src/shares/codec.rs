@@ -2,11 +2,11 @@
 
 use std::borrow::Borrow;
 
-use comity_core::release::Share;
-use comity_core::share_row::{
+use comity_core::sharing::release::Share;
+use comity_core::sharing::share_row::{
     GivenShare, LostTakeBack, Onward, Report, ReportedCopy, ShareCap, ShareDecision, ShareRow, StoredShare, TakingBack,
 };
-use comity_core::share_terms::EndedTerms;
+use comity_core::sharing::share_terms::EndedTerms;
 use comity_core::{MemberId, RecordId, Timestamp, VersionId, canonical};
 
 use crate::columns::{self, sql_int};

@@ -5,9 +5,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::list::EntryId;
-use comity_core::release::ReleaseLevel;
-use comity_core::share_row::{ShareCap, ShareDecision, ShareRow};
-use comity_core::share_terms::EndedTerms;
+use comity_core::sharing::release::ReleaseLevel;
+use comity_core::sharing::share_row::{ShareCap, ShareDecision, ShareRow};
+use comity_core::sharing::share_terms::EndedTerms;
 use comity_core::{MemberId, RecordId, canonical};
 use serde::Deserialize;
 

@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::share_row::{ShareDecision, ShareRow, StoreFacts, TakingBack};
+use comity_core::sharing::share_row::{ShareDecision, ShareRow, StoreFacts, TakingBack};
 use comity_core::{MemberId, RecordId, VersionId};
 
 use super::codec::{self, INSERT, SEALED, Secrets};

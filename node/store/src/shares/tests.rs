@@ -3,8 +3,8 @@ use std::path::{Path, PathBuf};
 use comity_core::RecordKind;
 use comity_core::erased_record::ErasedRecord;
 use comity_core::records::document::Document;
-use comity_core::release::ReleaseLevel;
-use comity_core::share_row::{Onward, ProvenCopy, ShareCap, ShareRow, StoreFacts, StoredShare};
+use comity_core::sharing::release::ReleaseLevel;
+use comity_core::sharing::share_row::{Onward, ProvenCopy, ShareCap, ShareRow, StoreFacts, StoredShare};
 
 use super::*;
 use crate::outbox::{lost_copies, restore_pause};

@@ -7,7 +7,7 @@ use comity_bench::measure::micros;
 use comity_bench::report::{Row, percentile};
 use comity_core::records::document::DocumentVersion;
 use comity_core::records::marking::Caveat;
-use comity_core::release::{Party, PartyStatus, RecordHeader, ReleaseLevel, Share};
+use comity_core::sharing::release::{Party, PartyStatus, RecordHeader, ReleaseLevel, Share};
 use comity_core::{Marking, MemberId, RecordId, RecordKind, Tier, Timestamp};
 use comity_policy::{PartnerPolicy, Policies};
 use comity_tests::Problem;

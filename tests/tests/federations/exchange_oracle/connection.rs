@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use comity_app::Page;
-use comity_core::view::{Change, PageItem};
+use comity_core::sharing::view::{Change, PageItem};
 
 use crate::exchange_oracle::documents::shown;
 use crate::exchange_oracle::oracle::{Member, Oracle};

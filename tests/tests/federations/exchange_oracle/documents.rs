@@ -52,8 +52,8 @@ fn merged<'a>(parts: impl IntoIterator<Item = &'a Value>) -> Value {
 }
 
 /// The documents of an item or a copy, by the view's name. The commitments are left out, because they are random.
-pub fn shown(upsert: &[comity_core::view::ItemDocument]) -> std::collections::BTreeMap<String, Value> {
-    let read = |document: &comity_core::view::ItemDocument| {
+pub fn shown(upsert: &[comity_core::sharing::view::ItemDocument]) -> std::collections::BTreeMap<String, Value> {
+    let read = |document: &comity_core::sharing::view::ItemDocument| {
         let mut value: Value = serde_json::from_str(&document.text).unwrap();
         if let Some(discover) = value.as_object_mut().filter(|_| document.view.as_str() == "discover") {
             for commitment in ["read_commitment", "read_sources_commitment"] {

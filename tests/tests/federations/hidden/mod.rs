@@ -10,7 +10,7 @@ mod wire;
 use crate::support::Setup;
 use comity_cli::Exit;
 use comity_core::Role;
-use comity_core::recall::{Answer, AnswerStatement, sign_answer};
+use comity_core::sharing::recall::{Answer, AnswerStatement, sign_answer};
 use comity_core::{RecordId, Timestamp};
 use comity_testkit::wait_until;
 use stores::{Ids, fill_store};

@@ -4,8 +4,8 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 
 use comity_client::accesses::Part;
 use comity_core::Role;
-use comity_core::dossier::AUTHORITY_PREFIX;
 use comity_core::rpc::Rpc;
+use comity_core::sharing::dossier::AUTHORITY_PREFIX;
 use comity_proto::v1;
 use comity_testkit::wait_until;
 use futures::future::join_all;

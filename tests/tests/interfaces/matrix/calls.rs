@@ -5,7 +5,7 @@ use comity_core::canonical::{self, Hex32};
 use comity_core::checkpoint::{Checkpoint, SignedCheckpoint};
 use comity_core::list::{AttestTime, Command, CommandId, Ground, ListState, Motion, RevokeKeys, RotateKeys};
 use comity_core::members::roster::node_id;
-use comity_core::recall::{Answer, AnswerStatement, sign_answer};
+use comity_core::sharing::recall::{Answer, AnswerStatement, sign_answer};
 use comity_core::subjects::subject::SourceRecord;
 use comity_core::{MemberId, Role};
 use comity_identity::SigningKeyFile;

@@ -10,7 +10,7 @@ use comity_app::WATCH_ENDED;
 use comity_core::access::certificate::LoggedCertificate;
 use comity_core::access::{AccessRecord, Outcome, PAGE_SENT};
 use comity_core::dsse::Envelope;
-use comity_core::view::PageStatement;
+use comity_core::sharing::view::PageStatement;
 use comity_core::{MemberId, Role, Timestamp};
 use comity_demo::federation::Federation;
 use comity_identity::Authority;

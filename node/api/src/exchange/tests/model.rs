@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::release::ReleaseLevel;
+use comity_core::sharing::release::ReleaseLevel;
 use serde::Deserialize;
 
 use super::steps::{Hour, PARTIES, Pair, Policy, RECORDS, Request, pairs};

@@ -8,7 +8,7 @@ use comity_core::list::{Choice, Consequence, EntryId};
 use comity_core::outcome::Outcome;
 use comity_core::records::conditions::ConditionChange;
 use comity_core::records::document::GrantDecision;
-use comity_core::release_preview::ReleasePreview;
+use comity_core::sharing::release_preview::ReleasePreview;
 use comity_core::testing::member;
 use comity_core::{RecordId, RecordKind, SpiffeId, Timestamp};
 use comity_store::approvals::ApprovalState;

@@ -5,10 +5,10 @@ use std::sync::Arc;
 
 use comity_app::{AppError, ApprovalView, Node, Origin, Simulated};
 use comity_core::approval::CautionCode;
-use comity_core::holder::HolderState;
 use comity_core::reason::Reason;
 use comity_core::records::document::Document;
-use comity_core::release::ReleaseLevel;
+use comity_core::sharing::holder::HolderState;
+use comity_core::sharing::release::ReleaseLevel;
 use comity_core::testing::member;
 use comity_core::{RecordKind, VersionId};
 use comity_system::simulation::Clock;

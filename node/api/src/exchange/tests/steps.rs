@@ -1,6 +1,6 @@
 //! What can happen, and how often it is drawn.
 
-use comity_core::release::ReleaseLevel;
+use comity_core::sharing::release::ReleaseLevel;
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::select;

@@ -8,7 +8,7 @@ use comity_core::list::{BallotId, ChangeContact, Choice, Command, EntryId, Measu
 use comity_core::members::pins::Pins;
 use comity_core::outcome::Outcome;
 use comity_core::records::document::{GrantDecision, IntendedUse, LinkTarget};
-use comity_core::release::ReleaseLevel;
+use comity_core::sharing::release::ReleaseLevel;
 use comity_core::testing::member;
 use comity_core::{RecordId, RecordKind, Tier};
 use comity_store::outbox::{HeldDecisions, HeldRecord, PartyAccess};
@@ -368,7 +368,7 @@ async fn evidence(node: &TestNode, link: Option<LinkTarget>) -> RecordId {
 }
 
 fn dossier(entry: EntryId) -> NewDossier {
-    let to = comity_core::dossier::Addressee { authority: "The prosecutor".into(), case: "1/26".into() };
+    let to = comity_core::sharing::dossier::Addressee { authority: "The prosecutor".into(), case: "1/26".into() };
     let intended_use = IntendedUse::Lead;
     NewDossier { entry, to, intended_use, with_sources: [].into(), add: [].into(), leave_out: [].into() }
 }

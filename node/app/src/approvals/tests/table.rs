@@ -8,7 +8,7 @@ use comity_core::approval::{CautionCode, Details};
 use comity_core::code::Code as _;
 use comity_core::list::Consequence;
 use comity_core::outcome::Outcome;
-use comity_core::release::{Party, PartyStatus};
+use comity_core::sharing::release::{Party, PartyStatus};
 use comity_core::testing::member;
 use comity_store::approvals::ApprovalState;
 use serde_json::json;

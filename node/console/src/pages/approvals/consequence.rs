@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use comity_core::MemberId;
 use comity_core::action::{ActKind, BatchKind};
 use comity_core::approval::Details;
-use comity_core::release_preview::ReleasePreview;
+use comity_core::sharing::release_preview::ReleasePreview;
 
 use crate::language::Language;
 use crate::texts::{fill, texts};
@@ -148,9 +148,9 @@ fn codes(parties: &[MemberId]) -> impl Iterator<Item = &str> {
 #[cfg(test)]
 mod tests {
     use comity_core::action::RecordAction;
-    use comity_core::obstacle::Obstacle;
     use comity_core::records::document::DocumentVersion;
-    use comity_core::release::ReleaseLevel::Read;
+    use comity_core::sharing::obstacle::Obstacle;
+    use comity_core::sharing::release::ReleaseLevel::Read;
 
     use super::*;
 

@@ -3,7 +3,7 @@
 use comity_client::answer::OmittedRecord;
 use comity_core::action::{Action, RecordAction};
 use comity_core::approval::Details;
-use comity_core::dossier::{Selection, WhyOmitted};
+use comity_core::sharing::dossier::{Selection, WhyOmitted};
 use comity_core::{RecordId, RecordKind};
 
 use crate::language::Language;

@@ -3,8 +3,8 @@
 use comity_client::answer::{Approval, ApprovalState};
 use comity_core::approval::LateEffect;
 use comity_core::list::Choice;
-use comity_core::no_access::NoAccess;
 use comity_core::outcome::{BallotAfter, NodeAfterLoss, NotInForce, Outcome, PartlyHidden};
+use comity_core::sharing::no_access::NoAccess;
 use comity_core::{MemberId, RecordId};
 
 use crate::ballot_outcome;

@@ -2,7 +2,7 @@
 
 use comity_core::action::{Action, PolicyAction};
 use comity_core::approval::Details;
-use comity_core::policy_preview::PolicyPreview;
+use comity_core::sharing::policy_preview::PolicyPreview;
 
 use crate::act::party_names;
 use crate::language::Language;

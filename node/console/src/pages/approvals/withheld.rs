@@ -2,8 +2,9 @@
 
 use comity_client::Coded;
 use comity_core::approval::{CautionCode, RecordDetails};
-use comity_core::release_preview::ReleasePreview;
-use comity_core::{MemberId, RecordId, release};
+use comity_core::sharing::release;
+use comity_core::sharing::release_preview::ReleasePreview;
+use comity_core::{MemberId, RecordId};
 
 use crate::language::Language;
 use crate::parts::Fact;

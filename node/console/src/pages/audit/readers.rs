@@ -121,7 +121,7 @@ mod tests {
     use comity_client::accesses::Access;
     use comity_core::Timestamp;
     use comity_core::access::{AccessRecord, AccessedResource, Outcome, PAGE_SENT};
-    use comity_core::dossier::AUTHORITY_PREFIX;
+    use comity_core::sharing::dossier::AUTHORITY_PREFIX;
 
     use super::*;
 

@@ -250,7 +250,7 @@ fn sees(language: Language, touch: &Touch) -> Cell {
             fill(Words::of(language).approved_by, &[policy.trim_start_matches(APPROVER_PREFIX)])
         }
         None => policy
-            .strip_prefix(comity_core::dossier::AUTHORITY_PREFIX)
+            .strip_prefix(comity_core::sharing::dossier::AUTHORITY_PREFIX)
             .map_or_else(|| in_words(language, "because", policy), str::to_owned),
     });
     let policies = policies.collect::<Vec<_>>().join(", ");

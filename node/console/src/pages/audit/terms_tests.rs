@@ -10,8 +10,8 @@ use comity_core::access::review::{REVIEW, SIGNED_OFF};
 use comity_core::access::{LOG_WRITTEN_AGAIN, PAGE_RECEIVED, PAGE_SENT, SEGMENT_ARCHIVED, TABLED};
 use comity_core::members::pins::{PINS, PINS_APPLIED, PINS_FROM_FILE, PinEvent};
 use comity_core::reason::Reason;
-use comity_core::recall;
-use comity_core::release::HardRule;
+use comity_core::sharing::recall;
+use comity_core::sharing::release::HardRule;
 use comity_core::task::Tick;
 
 use crate::language::Language;

@@ -1,7 +1,7 @@
 //! The dossiers that were approved, and what has changed since each was given.
 
 use comity_client::dossier::{self, Change, Dossier};
-use comity_core::dossier::has_expired;
+use comity_core::sharing::dossier::has_expired;
 use comity_core::{Role, Timestamp};
 
 use super::download;

@@ -6,7 +6,7 @@ use comity_client::list_export::NoList;
 use comity_core::action::{Action, RecordAction};
 use comity_core::approval::{ApprovalId, Details};
 use comity_core::canonical::Hex32;
-use comity_core::dossier::{Selection, has_expired};
+use comity_core::sharing::dossier::{Selection, has_expired};
 use comity_core::{Role, Timestamp, sha256};
 use comity_dossier::{STATEMENT, zipped};
 

@@ -2,9 +2,9 @@
 
 use comity_client::answer::{Entry, Record, RecordFilter};
 use comity_client::dossier::{self, Choices};
-use comity_core::dossier::{Addressee, Selection};
 use comity_core::list::EntryId;
 use comity_core::records::document::{IntendedUse, LinkTarget};
+use comity_core::sharing::dossier::{Addressee, Selection};
 use comity_core::{RecordId, RecordKind, Role};
 
 use crate::language::capitalised;

@@ -1,7 +1,7 @@
 //! What a partner holds of this ministry's records, by what was sent and acknowledged.
 
 use comity_client::answer::{HeldRecords, Holder, Record, Titles};
-use comity_core::holder::HolderState;
+use comity_core::sharing::holder::HolderState;
 use comity_core::{MemberId, Role};
 
 use super::describe::{record, sees};

@@ -1,7 +1,7 @@
 //! Whether a question, opinion or reply of this ministry has left it, and what to do if it has not.
 
 use comity_client::answer::{Record, Share, ShareRequest};
-use comity_core::no_access::NoAccess;
+use comity_core::sharing::no_access::NoAccess;
 use comity_core::{MemberId, Role};
 
 use crate::language::capitalised;

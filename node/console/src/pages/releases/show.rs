@@ -1,9 +1,9 @@
 //! One onward release, with the form for the originator's answer.
 
 use comity_client::answer::{OnwardRelease, Record, RecordFilter, ReleaseState, ReleaseTerms};
-use comity_core::no_access::NoAccess;
 use comity_core::records::document::IntendedUse;
 use comity_core::records::marking::Handling;
+use comity_core::sharing::no_access::NoAccess;
 use comity_core::{RecordId, RecordKind, Role};
 
 use super::status::{Releases, Status};

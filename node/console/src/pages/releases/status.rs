@@ -6,8 +6,8 @@ use comity_client::answer::{
     Approval, ApprovalFilter, ApprovalState, OnwardRelease, Record, RecordFilter, ReleaseState, Titles,
 };
 use comity_core::action::ActKind;
-use comity_core::no_access::NoAccess;
 use comity_core::records::document::IntendedUse;
+use comity_core::sharing::no_access::NoAccess;
 use comity_core::{MemberId, RecordId, RecordKind};
 
 use crate::language::Language;

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_client::answer::{DelistingRequest, DelistingState, Entry, Record, RecordFilter, RecordState};
 use comity_core::list::EntryId;
-use comity_core::no_access::NoAccess;
 use comity_core::records::document::Title;
+use comity_core::sharing::no_access::NoAccess;
 use comity_core::{MemberId, RecordId, RecordKind};
 
 use super::words::Words;

@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use comity_client::answer::{Approval, Task};
 use comity_core::MemberId;
-use comity_core::dossier::DossierChange;
 use comity_core::gaps::GapKind;
 use comity_core::list::{BallotId, EntryId, Motion, PublishedEvent};
 use comity_core::records::document::Title;
+use comity_core::sharing::dossier::DossierChange;
 use comity_core::subjects::subject::Slug;
 use comity_core::task::{Remedy, TaskKind};
 

@@ -1,7 +1,7 @@
 //! All that can happen to a share.
 
-use comity_core::release::ReleaseLevel;
-use comity_core::share_row::{ShareCap, ShareEvent};
+use comity_core::sharing::release::ReleaseLevel;
+use comity_core::sharing::share_row::{ShareCap, ShareEvent};
 
 use super::world::{
     ANNULLED_ENTRY, Decided, Line, Noted, PartyCopy, Policy, Sharing, Terms, VIEWS, Version, World, time_of_restore,

@@ -11,9 +11,9 @@ use std::ops::Deref;
 use std::sync::LazyLock;
 
 use comity_core::list::EntryId;
-use comity_core::no_access::NoAccess;
-use comity_core::release::{PartyStatus, ReleaseLevel, Share};
-use comity_core::share_row::{
+use comity_core::sharing::no_access::NoAccess;
+use comity_core::sharing::release::{PartyStatus, ReleaseLevel, Share};
+use comity_core::sharing::share_row::{
     Onward, ProvenCopy, ShareDecision, ShareEvent, ShareRow, StoreFacts, StoredShare, TakingBack, next,
 };
 use comity_core::{RecordId, RecordKind, Timestamp, VersionId};

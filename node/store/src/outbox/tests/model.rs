@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::release::ReleaseLevel;
+use comity_core::sharing::release::ReleaseLevel;
 use comity_core::testing::tries;
 use comity_core::{MemberId, RecordId, VersionId};
 use proptest::prelude::*;

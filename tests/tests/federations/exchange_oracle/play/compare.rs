@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_app::{RecordFilter, RecordStanding};
 use comity_core::MemberId;
-use comity_core::recall::Answer;
-use comity_core::view::Change;
+use comity_core::sharing::recall::Answer;
+use comity_core::sharing::view::Change;
 
 use super::{Play, code, id};
 use crate::exchange_oracle::documents::shown;

@@ -3,7 +3,7 @@
 use comity_client::answer::{PoliciesRequest, Policy};
 use comity_core::MemberId;
 use comity_core::members::party_group::{PartyGroup, PartyOrGroup};
-use comity_core::policy_preview::PolicyPreview;
+use comity_core::sharing::policy_preview::PolicyPreview;
 
 use super::group;
 use crate::language::Language;

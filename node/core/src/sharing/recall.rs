@@ -11,8 +11,8 @@ use crate::canonical::{self, Hex32};
 use crate::dsse::Envelope;
 use crate::members::member::MemberId;
 use crate::records::record::RecordId;
+use crate::sharing::view::RefusedPage;
 use crate::timestamp::Timestamp;
-use crate::view::RefusedPage;
 
 /// The statement that an originator's node signs to recall a record. It does not contain the reason.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,7 +1,7 @@
 use super::*;
 use crate::records::record::{RecordKind, VersionId};
-use crate::release::ReleaseLevel;
-use crate::view::documents::Views;
+use crate::sharing::release::ReleaseLevel;
+use crate::sharing::view::documents::Views;
 
 fn member(code: &str) -> MemberId {
     code.parse().unwrap()

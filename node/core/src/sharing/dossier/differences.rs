@@ -65,7 +65,7 @@ impl fmt::Display for Difference {
 mod tests {
     use super::*;
     use crate::code::{Code as _, RawCode};
-    use crate::dossier::DossierChange;
+    use crate::sharing::dossier::DossierChange;
 
     #[test]
     fn a_long_text_does_not_crowd_out_a_short_fact_and_the_differences_can_be_absent() {

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::canonical::Hex32;
 use crate::members::member::MemberId;
 use crate::records::record::RecordId;
-use crate::release::ReleaseLevel;
+use crate::sharing::release::ReleaseLevel;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]

@@ -5,11 +5,11 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 use crate::members::member::MemberId;
-use crate::no_access::{NoAccess, PAUSED};
 use crate::records::document_version::DocumentVersion;
 use crate::records::marking::Tier;
 use crate::records::record::RecordId;
-use crate::release::ReleaseLevel;
+use crate::sharing::no_access::{NoAccess, PAUSED};
+use crate::sharing::release::ReleaseLevel;
 use crate::timestamp::Timestamp;
 
 crate::code::codes! {

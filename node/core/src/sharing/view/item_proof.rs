@@ -6,7 +6,7 @@ use ed25519_dalek::VerifyingKey;
 use crate::canonical::{self, Hex32};
 use crate::dsse::Envelope;
 use crate::merkle;
-use crate::view::page::{PAGE_TYPE, PageItem, PageStatement, RefusedPage, SealedItem};
+use crate::sharing::view::page::{PAGE_TYPE, PageItem, PageStatement, RefusedPage, SealedItem};
 
 /// A stored item with its proof.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -76,7 +76,7 @@ mod tests {
 
     use super::*;
     use crate::records::record::{RecordId, RecordKind};
-    use crate::view::page::{Change, sign_page};
+    use crate::sharing::view::page::{Change, sign_page};
 
     fn released(by: &SigningKey, of: &str) -> Vec<ProvenItem> {
         let item = |number: u8| {

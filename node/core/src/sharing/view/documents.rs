@@ -11,7 +11,7 @@ use crate::members::member::MemberId;
 use crate::records::document::{Document, LinkTarget, ReadBody, SourcesBody};
 use crate::records::marking::Marking;
 use crate::records::record::{RecordId, RecordKind, VersionId};
-use crate::release::ReleaseLevel;
+use crate::sharing::release::ReleaseLevel;
 use crate::timestamp::Timestamp;
 
 /// Shows that the record exists, without its title or subject.

@@ -1,8 +1,8 @@
 //! All that can change a share's row. Times and positions arrive with the event, so the rule reads no clock.
 
 use crate::list::EntryId;
-use crate::share_row::row::{ShareCap, StoredShare};
-use crate::share_terms::ShareTerms;
+use crate::sharing::share_row::row::{ShareCap, StoredShare};
+use crate::sharing::share_terms::ShareTerms;
 use crate::{RecordId, Timestamp, VersionId};
 
 /// Something that happens to one record and one party.

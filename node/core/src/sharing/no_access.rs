@@ -1,6 +1,6 @@
-//! Why a share gives its party nothing now. The party may still hold what it got before: see [`crate::holder`].
+//! Why a share gives its party nothing now. The party may still hold what it got before: see [`crate::sharing::holder`].
 
-use crate::release::{HardRule, PartyStatus};
+use crate::sharing::release::{HardRule, PartyStatus};
 
 macro_rules! paused {
     ($cause:literal) => {

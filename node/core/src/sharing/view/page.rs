@@ -1,7 +1,7 @@
 //! Signed pages: the numbered changes that a node sends to a partner, and the partner's receipt for them.
 //!
 //! Each item's leaf is `leaf_hash(salt || item bytes)`, and the page's signature covers the root over the leaves. So one stored item
-//! proves who sent it, with its salt, its path and the page's envelope (see [`crate::view::ProvenItem`]).
+//! proves who sent it, with its salt, its path and the page's envelope (see [`crate::sharing::view::ProvenItem`]).
 
 use ed25519_dalek::{SigningKey, VerifyingKey};
 use serde::{Deserialize, Serialize};
@@ -12,8 +12,10 @@ use crate::members::member::MemberId;
 use crate::merkle::{self, MerkleLog};
 use crate::records::document::Document;
 use crate::records::record::RecordId;
+use crate::sharing::view::documents::{
+    DiscoverView, ItemDocument, LinksView, ReadSourcesView, ReadView, ViewName, commitment,
+};
 use crate::timestamp::Timestamp;
-use crate::view::documents::{DiscoverView, ItemDocument, LinksView, ReadSourcesView, ReadView, ViewName, commitment};
 
 /// What the receiver must do with a record.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

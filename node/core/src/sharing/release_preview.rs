@@ -6,9 +6,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::code::{Code as _, RawCode};
 use crate::members::member::MemberId;
-use crate::obstacle::Obstacle;
 use crate::records::record::RecordId;
-use crate::release::ReleaseLevel;
+use crate::sharing::obstacle::Obstacle;
+use crate::sharing::release::ReleaseLevel;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]

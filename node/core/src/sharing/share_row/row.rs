@@ -1,8 +1,8 @@
 //! The row of one record and one party.
 
 use crate::list::EntryId;
-use crate::release::{ReleaseLevel, Share};
-use crate::share_terms::{EndedTerms, KnownTerms, ShareTerms};
+use crate::sharing::release::{ReleaseLevel, Share};
+use crate::sharing::share_terms::{EndedTerms, KnownTerms, ShareTerms};
 use crate::{RecordId, Timestamp, VersionId};
 
 /// The state of one record and one party. The default is not stored.
