@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use comity_client::CallError;
 use comity_client::answer::LeftOut;
-use comity_core::action::BatchAction;
+use comity_core::approvals::action::BatchAction;
 use comity_offline::failure::Failure;
 use comity_offline::page::{Page, Style, one_line, table};
 

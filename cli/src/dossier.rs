@@ -8,7 +8,7 @@ use std::path::PathBuf;
 use clap::Subcommand;
 use comity_client::dossier::Choices;
 use comity_core::RecordId;
-use comity_core::approval::ApprovalId;
+use comity_core::approvals::approval::ApprovalId;
 use comity_core::list::EntryId;
 use comity_core::records::document::IntendedUse;
 use comity_core::sharing::dossier::Addressee;

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use comity_client::answer::Approval;
 use comity_client::{CallError, Node};
-use comity_core::approval::ApprovalId;
+use comity_core::approvals::approval::ApprovalId;
 use comity_offline::failure::Failure;
 
 use super::outcome;

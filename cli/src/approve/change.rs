@@ -2,8 +2,8 @@
 
 use comity_client::answer::Approval;
 use comity_client::changes::{Difference, differences};
-use comity_core::action::Action;
-use comity_core::approval::{Change, Details, RecordDetails};
+use comity_core::approvals::action::Action;
+use comity_core::approvals::approval::{Change, Details, RecordDetails};
 use comity_core::consolidated_text::Amendment;
 use comity_core::edtf::DateRange;
 use comity_core::sharing::release_preview::ReleasePreview;

@@ -2,8 +2,8 @@
 
 use comity_client::answer::OmittedRecord;
 use comity_core::RecordId;
-use comity_core::action::{Action, RecordAction};
-use comity_core::approval::Details;
+use comity_core::approvals::action::{Action, RecordAction};
+use comity_core::approvals::approval::Details;
 use comity_core::sharing::dossier::WhyOmitted;
 use comity_offline::page::{Page, one_line};
 

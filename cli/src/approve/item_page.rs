@@ -3,9 +3,9 @@
 use comity_client::answer::{BatchItem, ItemState};
 use comity_client::signing::ToSign;
 use comity_client::{Coded, Tabled, TabledText};
-use comity_core::action::CommandAction;
-use comity_core::approval::Details;
-use comity_core::outcome::Outcome;
+use comity_core::approvals::action::CommandAction;
+use comity_core::approvals::approval::Details;
+use comity_core::approvals::outcome::Outcome;
 use comity_offline::member_codes;
 use comity_offline::page::{Page, one_line};
 use serde_json::json;

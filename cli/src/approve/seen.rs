@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use comity_client::Coded;
 use comity_client::answer::{Approval, BatchItem};
 use comity_console::{Language, Warnings};
-use comity_core::approval::{ApprovalId, CautionCode, Details};
+use comity_core::approvals::approval::{ApprovalId, CautionCode, Details};
 use comity_core::canonical::Hex32;
 use comity_core::erasure::ErasureResidue;
 use comity_core::reason::Reason;

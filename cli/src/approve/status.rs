@@ -1,7 +1,7 @@
 //! The status of an approval: who requested it, who has signed, and what it waits for.
 
 use comity_client::answer::Approval;
-use comity_core::approval::{ApprovalId, ApprovalKind};
+use comity_core::approvals::approval::{ApprovalId, ApprovalKind};
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use comity_offline::output::Format;

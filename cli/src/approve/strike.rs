@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::approval::ApprovalId;
+use comity_core::approvals::approval::ApprovalId;
 use comity_import::text;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;

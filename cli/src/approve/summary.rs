@@ -2,7 +2,7 @@
 
 use comity_client::answer::Approval;
 use comity_core::RecordId;
-use comity_core::action::{Act, ActKind};
+use comity_core::approvals::action::{Act, ActKind};
 use comity_core::records::document::{Stance, Title};
 use comity_offline::member_codes::joined;
 

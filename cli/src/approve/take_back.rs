@@ -2,7 +2,7 @@
 
 use comity_client::Node;
 use comity_client::answer::{Approval, Titles};
-use comity_core::action::TakeBack;
+use comity_core::approvals::action::TakeBack;
 use comity_core::counted;
 use comity_offline::failure::Failure;
 use comity_offline::page::Page;

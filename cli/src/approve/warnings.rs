@@ -3,7 +3,7 @@
 use comity_client::Coded;
 use comity_client::answer::Approval;
 use comity_console::{Language, Warnings};
-use comity_core::approval::CautionCode;
+use comity_core::approvals::approval::CautionCode;
 use comity_offline::output::Output;
 use comity_offline::page::one_line;
 

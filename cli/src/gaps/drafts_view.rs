@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use comity_client::answer::{Approval, GapDraft, GapDrafts, IncompleteMeasure, NewDraft};
 use comity_client::wire::text_or_empty;
-use comity_core::approval::ApprovalId;
+use comity_core::approvals::approval::ApprovalId;
 use comity_offline::hints::RepeatedOptions;
 use comity_offline::page::{Page, Style, table};
 use serde::Serialize;

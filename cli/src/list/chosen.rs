@@ -6,7 +6,7 @@ use clap::Args;
 use comity_client::Node;
 use comity_client::answer::Entry;
 use comity_core::MemberId;
-use comity_core::action::BatchAction;
+use comity_core::approvals::action::BatchAction;
 use comity_core::list::EntryId;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;

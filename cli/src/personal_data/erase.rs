@@ -5,7 +5,7 @@ use std::str::FromStr;
 use clap::Args;
 use comity_client::Node;
 use comity_client::answer::{ErasurePreview, ErasuresPreview, PlannedErasure, ReviewReasons};
-use comity_core::approval::ApprovalId;
+use comity_core::approvals::approval::ApprovalId;
 use comity_core::erasure::ErasureObstacle;
 use comity_core::reason::Reason;
 use comity_core::{MemberId, RecordId, counted};

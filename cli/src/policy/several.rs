@@ -3,7 +3,7 @@
 use comity_client::Coded;
 use comity_client::answer::PoliciesRequest;
 use comity_core::MemberId;
-use comity_core::approval::CautionCode;
+use comity_core::approvals::approval::CautionCode;
 use comity_core::members::party_group::PartyOrGroup;
 use comity_core::sharing::policy_preview::PolicyPreview;
 use comity_offline::failure::Failure;

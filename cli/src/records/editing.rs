@@ -3,7 +3,7 @@
 use clap::Args;
 use comity_client::answer::{Record, RecordChange, RecordState, Share};
 use comity_client::{CallError, Node};
-use comity_core::approval::CautionCode;
+use comity_core::approvals::approval::CautionCode;
 use comity_core::reason::Reason;
 use comity_core::records::document::Document;
 use comity_core::sharing::no_access::NoAccess;

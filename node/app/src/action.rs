@@ -4,7 +4,7 @@
 
 use std::ops::Deref;
 
-use comity_core::action::Action;
+use comity_core::approvals::action::Action;
 use comity_core::{SpiffeId, Timestamp, VersionId};
 
 use crate::review_note::ReviewReasons;

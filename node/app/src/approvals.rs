@@ -36,7 +36,7 @@ use std::ops::Deref;
 use std::sync::OnceLock;
 
 use comity_core::KnownSync;
-use comity_core::action::Action;
+use comity_core::approvals::action::Action;
 use comity_core::reason::Reason;
 use comity_store::NationalStore;
 use comity_store::approvals::{Approval, ApprovalError};

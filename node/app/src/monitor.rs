@@ -14,7 +14,7 @@ use std::time::Duration;
 
 use comity_consensus::cosign::Agreed;
 use comity_consensus::{Detour, RosterStanding};
-use comity_core::approval::CautionCode;
+use comity_core::approvals::approval::CautionCode;
 use comity_core::code::Code as _;
 use comity_core::disk_usage::DiskUsage;
 use comity_core::task::OwnCertificate;

@@ -8,7 +8,7 @@ mod status;
 
 use std::cmp::Reverse;
 
-use comity_core::action::RecordAction;
+use comity_core::approvals::action::RecordAction;
 use comity_core::canonical::Hex32;
 use comity_core::reason::Reason;
 use comity_core::records::document::{

@@ -8,11 +8,11 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use comity_core::access::AccessRecord;
-use comity_core::action::{Action, PinsAction};
+use comity_core::approvals::action::{Action, PinsAction};
+use comity_core::approvals::outcome::Outcome;
 use comity_core::canonical::{self, Hex32};
 use comity_core::members::pins::in_force::{PinsInForce, PinsVersion};
 use comity_core::members::pins::{NotAdmitted, PINS, PINS_APPLIED, PINS_FROM_FILE, Pins};
-use comity_core::outcome::Outcome;
 use comity_core::reason::Reason;
 use comity_core::rpc::Rpc;
 use comity_core::warning::Warning;

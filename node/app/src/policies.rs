@@ -24,9 +24,9 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use arc_swap::ArcSwap;
 use comity_consensus::Consensus;
-use comity_core::action::{PolicyAction, SharedPolicy};
+use comity_core::approvals::action::{PolicyAction, SharedPolicy};
+use comity_core::approvals::outcome::Outcome;
 use comity_core::counted;
-use comity_core::outcome::Outcome;
 use comity_core::reason::Reason;
 use comity_core::records::clearance::People;
 use comity_core::records::marking::equivalence::Equivalences;

@@ -14,10 +14,10 @@ pub(crate) mod transport;
 pub(crate) mod uses;
 
 use comity_consensus::Consensus;
-use comity_core::action::RecallAction;
+use comity_core::approvals::action::RecallAction;
+use comity_core::approvals::outcome::Outcome;
 use comity_core::canonical::Hex32;
 use comity_core::dsse::Envelope;
-use comity_core::outcome::Outcome;
 use comity_core::records::document::{Document, Recall};
 use comity_core::sharing::dossier::Addressee;
 use comity_core::sharing::recall::AnswerStatement;

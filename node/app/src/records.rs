@@ -45,7 +45,7 @@ pub(crate) mod view;
 pub(crate) mod waiting_document;
 
 use comity_consensus::Consensus;
-use comity_core::action::CommandAction;
+use comity_core::approvals::action::CommandAction;
 use comity_core::list::{BallotId, BallotState};
 use comity_core::reason::Reason;
 use comity_core::records::document::{Document, check_answer};

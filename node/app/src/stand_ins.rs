@@ -1,7 +1,7 @@
 //! Makes stand-ins for the restrictions that a restore has lost. The file `erasures` names them, without their texts.
 
-use comity_core::action::{Action, RecordAction};
-use comity_core::approval::ApprovalKind;
+use comity_core::approvals::action::{Action, RecordAction};
+use comity_core::approvals::approval::ApprovalKind;
 use comity_core::records::clearance::Clearance;
 use comity_core::sharing::dossier::{Addressee, Selection};
 use comity_core::{RecordId, SpiffeId, Timestamp, VersionId, canonical};

@@ -1,6 +1,6 @@
 //! What a node still knows of its restrictions when its database is from before them.
 
-use comity_core::approval::CautionCode;
+use comity_core::approvals::approval::CautionCode;
 use comity_core::records::conditions::ConditionChange;
 use comity_core::sharing::dossier::DossierChange;
 use comity_core::testing::proposal_id;

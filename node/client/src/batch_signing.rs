@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::action::{Action, CommandAction};
-use comity_core::approval::Details;
+use comity_core::approvals::action::{Action, CommandAction};
+use comity_core::approvals::approval::Details;
 use comity_core::list::{Command, EntryId, Ground, Motion};
 use comity_core::tabled_together::BallotClass;
 

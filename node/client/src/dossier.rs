@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use comity_core::approval::{ApprovalId, ApprovalKind, Details};
+use comity_core::approvals::approval::{ApprovalId, ApprovalKind, Details};
 use comity_core::canonical::Hex32;
 use comity_core::export::ListExport;
 use comity_core::list::EntryId;

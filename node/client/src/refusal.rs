@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::error::Error as StdError;
 use std::io;
 
-use comity_core::approval::ApprovalId;
+use comity_core::approvals::approval::ApprovalId;
 use comity_core::canonical::Hex32;
 use comity_core::code::{Code as _, RawCode};
 use comity_core::members::pins::FINGERPRINT;

@@ -5,7 +5,7 @@ mod keys;
 use comity_client::answer::{Approval, Titles};
 use comity_client::signing::ToSign;
 use comity_client::{Node, TabledText};
-use comity_core::action::{Act, ActKind, BatchKind};
+use comity_core::approvals::action::{Act, ActKind, BatchKind};
 use comity_core::list::{Choice, Command, Measure, Motion};
 use comity_core::records::document::{GrantDecision, Stance, Title};
 use comity_core::{MemberId, RecordId, RecordKind};
@@ -300,7 +300,7 @@ fn sentence(language: Language, act: &Act, resource: &str, other: Option<String>
 
 #[cfg(test)]
 mod tests {
-    use comity_core::action_name::ActionName;
+    use comity_core::approvals::action_name::ActionName;
 
     use super::*;
 

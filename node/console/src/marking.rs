@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use comity_client::answer::{Approval, Ballot, BallotState};
-use comity_core::action::{ActKind, BatchKind};
+use comity_core::approvals::action::{ActKind, BatchKind};
 use comity_core::records::marking::{Caveat, Handling, Marking, Tier};
 use serde_json::Value;
 

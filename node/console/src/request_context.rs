@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use comity_client::Node;
 use comity_client::answer::DisplayNames;
-use comity_core::approval::ApprovalId;
+use comity_core::approvals::approval::ApprovalId;
 
 use crate::fields::Fields;
 use crate::language::Language;

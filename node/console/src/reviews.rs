@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::{Mutex, PoisonError};
 
 use comity_client::answer::ShownWarnings;
-use comity_core::approval::ApprovalId;
+use comity_core::approvals::approval::ApprovalId;
 
 /// How many reviews are kept. A new one replaces the one that was not used for the longest time.
 const REVIEWS_MAX: usize = 1_024;

@@ -1,6 +1,6 @@
 //! Finds the translations that were written for an earlier statement of an entry.
 
-use comity_core::approval::CautionCode;
+use comity_core::approvals::approval::CautionCode;
 use comity_core::list::EntryId;
 use comity_core::records::proposal::{PublicPart, Translation};
 

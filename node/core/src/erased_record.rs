@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::RecordId;
-use crate::action::{Action, CommandAction, RecallAction, RecordAction};
+use crate::approvals::action::{Action, CommandAction, RecallAction, RecordAction};
 use crate::list::{BallotId, EntryId};
 use crate::records::document::Purpose;
 use crate::sharing::dossier::Omission;

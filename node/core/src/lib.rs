@@ -5,12 +5,9 @@
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 pub mod access;
-pub mod action;
-pub mod action_name;
 pub mod annulment;
 pub mod anomaly;
-pub mod approval;
-mod approval_kind;
+pub mod approvals;
 pub mod canonical;
 pub mod checkpoint;
 pub mod citation;
@@ -36,7 +33,6 @@ pub mod list;
 pub mod members;
 pub mod merkle;
 pub mod news;
-pub mod outcome;
 pub mod peer_problem;
 mod phrases;
 pub mod quarter;
@@ -55,7 +51,6 @@ pub mod task;
 pub mod testing;
 pub mod timestamp;
 pub mod unicode;
-pub mod usual_marking;
 pub mod violation;
 pub mod warning;
 pub mod word_runs;

@@ -11,9 +11,9 @@ mod outcome;
 mod types;
 mod unsettled;
 
-use comity_core::action::{Action, RecordAction};
+use comity_core::approvals::action::{Action, RecordAction};
+use comity_core::approvals::outcome::Outcome;
 use comity_core::canonical::{self, Hex32};
-use comity_core::outcome::Outcome;
 use comity_core::{SpiffeId, Timestamp};
 
 pub use outcome::StoredOutcome;

@@ -1,4 +1,4 @@
-use comity_core::approval::{ApprovalKind, LateEffect};
+use comity_core::approvals::approval::{ApprovalKind, LateEffect};
 use comity_core::canonical::Hex32;
 
 use super::*;
@@ -173,7 +173,7 @@ async fn an_approval_and_the_request_that_made_it_are_kept_together() {
 
 #[tokio::test]
 async fn items_keep_their_state_when_a_set_is_approved_again() {
-    use comity_core::approval::ItemState::{Done, NotDone, Struck, Submitted};
+    use comity_core::approvals::approval::ItemState::{Done, NotDone, Struck, Submitted};
 
     let test = TestStore::new().await;
     let (approvals, approver) = (test.store.approvals(), person("approver", "desk-8"));

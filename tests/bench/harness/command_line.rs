@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::builder::RangedU64ValueParser;
 use clap::{Args, Parser, Subcommand};
-use comity_core::action::BatchAction;
+use comity_core::approvals::action::BatchAction;
 use comity_tests::federation::FORTY;
 
 /// Measures comity. Use a release build.

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use comity_app::{BatchDecision, ItemView, ToSign};
 use comity_core::FieldProblem;
-use comity_core::approval::{CautionCode, ItemState, LeftOut};
+use comity_core::approvals::approval::{CautionCode, ItemState, LeftOut};
 use comity_core::code::RawCode;
 use comity_core::dsse::EnvelopeSignature;
 use comity_proto::v1;

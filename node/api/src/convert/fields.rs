@@ -4,11 +4,11 @@ use std::str::FromStr;
 
 use comity_app::{ApprovalView, BatchView, PolicyView, Tabled, ToSign};
 use comity_core::access::{AccessRecord, ArchivedSegment};
-use comity_core::action::Act;
-use comity_core::approval::BatchCounts;
+use comity_core::approvals::action::Act;
+use comity_core::approvals::approval::BatchCounts;
+use comity_core::approvals::outcome::Outcome;
 use comity_core::code::Code as _;
 use comity_core::dsse::EnvelopeSignature;
-use comity_core::outcome::Outcome;
 use comity_core::task::Deadline;
 use comity_core::{FieldProblem, MemberId, Timestamp, canonical};
 use comity_proto::v1;

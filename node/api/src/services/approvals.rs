@@ -7,12 +7,12 @@ use comity_app::{ApprovalDetails, ApprovalView, Decided, ListedAlready, Node, Se
 use comity_core::FieldProblem;
 use comity_core::SpiffeId;
 use comity_core::access::AccessedResource;
-use comity_core::action::{Action, PolicyAction, RecallAction, TakeBack};
-use comity_core::approval::{ApprovalId, ApprovalKind};
+use comity_core::approvals::action::{Action, PolicyAction, RecallAction, TakeBack};
+use comity_core::approvals::approval::{ApprovalId, ApprovalKind};
+use comity_core::approvals::outcome::Outcome;
 use comity_core::canonical;
 use comity_core::code::Code as _;
 use comity_core::list::Motion;
-use comity_core::outcome::Outcome;
 use comity_core::sharing::release_preview::ReleasePreview;
 use comity_proto::v1;
 use tokio::sync::oneshot;

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use comity_app::{AskedSet, BallotToAcknowledge, ItemQuery, Node, ProposalToTable};
 use comity_core::FieldProblem;
 use comity_core::access::{AccessedResource, NOTHING_SHOWN};
-use comity_core::action::BatchAction;
+use comity_core::approvals::action::BatchAction;
 use comity_core::list::EntryId;
 use comity_core::reason::Reason;
 use comity_core::tabled_together::BallotClass;

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_app::{EntriesAmong, EntryView, ListWatch, ReviewReasonsView};
 use comity_core::access::AccessedResource;
-use comity_core::approval::ApprovalId;
+use comity_core::approvals::approval::ApprovalId;
 use comity_core::entry_graph::Tie;
 use comity_core::list::EntryId;
 use comity_core::subjects::attack::Attack;

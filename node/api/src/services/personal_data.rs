@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use comity_app::{ErasuresPreview, ExportedVersion, PersonalDataHit};
 use comity_core::access::AccessedResource;
-use comity_core::action::BulkErasure;
-use comity_core::approval::ApprovalId;
+use comity_core::approvals::action::BulkErasure;
+use comity_core::approvals::approval::ApprovalId;
 use comity_core::holdings::{Ended, NotSearched, inventory};
 use comity_core::sharing::release::ReleaseLevel;
 use comity_core::{FieldProblem, RecordId, canonical};

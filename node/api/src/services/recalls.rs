@@ -2,7 +2,7 @@
 
 use comity_app::Chosen;
 use comity_core::access::AccessedResource;
-use comity_core::action::TakeBack;
+use comity_core::approvals::action::TakeBack;
 use comity_core::{FieldProblem, RecordId};
 use comity_proto::v1;
 use comity_system::now;

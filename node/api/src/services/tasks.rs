@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use comity_app::{Node, ServingState, TaskFilter, TaskView};
 use comity_core::access::AccessedResource;
-use comity_core::approval::ApprovalId;
+use comity_core::approvals::approval::ApprovalId;
 use comity_core::list::EntryId;
 use comity_core::task::{TaskKind, Tick};
 use comity_core::{Cause, FieldProblem, MemberId, RecordId, SpiffeId, canonical};

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use comity_core::approval::CautionCode;
+use comity_core::approvals::approval::CautionCode;
 use comity_core::canonical::Hex32;
 use comity_core::list::{EntryStatus, Motion};
 use comity_core::records::proposal::PublicPart;

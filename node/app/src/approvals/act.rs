@@ -1,6 +1,6 @@
 //! Describes an action in separate fields, so that a client can show it in any language.
 
-use comity_core::action::{Act, Action};
+use comity_core::approvals::action::{Act, Action};
 use comity_core::canonical::Hex32;
 use comity_core::list::entry_of_proposal;
 use comity_core::records::document::{Document, Purpose};

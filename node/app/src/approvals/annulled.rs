@@ -1,6 +1,6 @@
 //! Removes a name from the summaries of approvals when its text is gone. Summaries are stored as English texts.
 
-use comity_core::action::{Action, CommandAction};
+use comity_core::approvals::action::{Action, CommandAction};
 use comity_core::list::{Ballot, BallotId, EntryId, ListState, is_ballot_of_annulled, is_proposal_of_annulled};
 
 use crate::approvals::Approvals;

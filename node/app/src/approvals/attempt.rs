@@ -6,9 +6,9 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use comity_core::action::{Action, CommandAction};
+use comity_core::approvals::action::{Action, CommandAction};
+use comity_core::approvals::outcome::Outcome;
 use comity_core::list::Refusal;
-use comity_core::outcome::Outcome;
 use comity_core::reason::Reason;
 use comity_core::{SpiffeId, Timestamp};
 use comity_store::StoreError;

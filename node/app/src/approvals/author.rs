@@ -1,6 +1,6 @@
 //! Judges the author of a waiting request again: their certificate or card, their pinned key, and their clearance.
 
-use comity_core::action::Action;
+use comity_core::approvals::action::Action;
 use comity_core::reason::Reason;
 use comity_store::approvals::Approval;
 

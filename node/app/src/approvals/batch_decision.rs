@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use comity_core::action::{BatchAction, CommandAction};
-use comity_core::approval::ItemState;
+use comity_core::approvals::action::{BatchAction, CommandAction};
+use comity_core::approvals::approval::ItemState;
+use comity_core::approvals::outcome::Outcome;
 use comity_core::dsse::EnvelopeSignature;
-use comity_core::outcome::Outcome;
 use comity_core::{FieldProblem, SpiffeId, Violations};
 use comity_store::approvals::{Approval, ApprovalError, ApprovalState};
 use comity_store::restriction_lines::Restriction;

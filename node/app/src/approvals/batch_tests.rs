@@ -1,11 +1,11 @@
 use std::collections::BTreeMap;
 
-use comity_core::action::CommandAction;
-use comity_core::approval::{BatchCounts, CautionCode, Details, ItemState};
+use comity_core::approvals::action::CommandAction;
+use comity_core::approvals::approval::{BatchCounts, CautionCode, Details, ItemState};
+use comity_core::approvals::outcome::Outcome;
 use comity_core::canonical::Hex32;
 use comity_core::code::Code as _;
 use comity_core::list::{BallotOutcome, Choice, Consequence, EntryId, Measure};
-use comity_core::outcome::Outcome;
 use comity_core::records::marking::Caveat;
 use comity_core::records::proposal::Proposal;
 use comity_core::tabled_together::BallotClass;

@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::SpiffeId;
-use comity_core::action::{Action, BatchAction};
-use comity_core::approval::{BatchCounts, CautionCode, ItemState};
-use comity_core::outcome::Outcome;
+use comity_core::approvals::action::{Action, BatchAction};
+use comity_core::approvals::approval::{BatchCounts, CautionCode, ItemState};
+use comity_core::approvals::outcome::Outcome;
 use comity_store::approvals::{Approval, ApprovalState};
 
 use crate::approvals::Approvals;

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::action::{Action, CommandAction, PinsAction, PolicyAction, RecordAction};
-use comity_core::approval::Change;
+use comity_core::approvals::action::{Action, CommandAction, PinsAction, PolicyAction, RecordAction};
+use comity_core::approvals::approval::Change;
 use comity_core::list::{BallotId, Motion};
 use comity_core::records::clearance::People;
 use comity_core::records::document::Document;

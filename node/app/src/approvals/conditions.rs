@@ -1,8 +1,8 @@
 //! Ensures that an approver has seen the providers' conditions, and the terms that an action replaces or ends.
 
 use comity_core::RecordId;
-use comity_core::action::Action;
-use comity_core::approval::{CautionCode, Details};
+use comity_core::approvals::action::Action;
+use comity_core::approvals::approval::{CautionCode, Details};
 use comity_core::canonical::{self, Hex32};
 use comity_core::reason::Reason;
 

@@ -1,6 +1,6 @@
 //! The one deadline of an action: the earliest of its approval, its ballots, and the requests that it sends or answers.
 
-use comity_core::action::{Action, CommandAction};
+use comity_core::approvals::action::{Action, CommandAction};
 use comity_core::list::{EntryId, ListState, Motion};
 use comity_core::records::document::ReadBody;
 use comity_core::task::Deadline;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use comity_core::access::{AccessRecord, DeclaredLoss};
-use comity_core::action::{Action, RecordAction};
+use comity_core::approvals::action::{Action, RecordAction};
 use comity_core::canonical::Hex32;
 use comity_core::erasure::ErasureObstacle;
 use comity_core::list::EntryId;

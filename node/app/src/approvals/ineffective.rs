@@ -1,8 +1,8 @@
 //! Says in the released fields and codes that approving an action would do nothing.
 
 use comity_core::MemberId;
-use comity_core::action::{Action, CommandAction};
-use comity_core::approval::{CautionCode, Details};
+use comity_core::approvals::action::{Action, CommandAction};
+use comity_core::approvals::approval::{CautionCode, Details};
 use comity_core::list::{Choice, Consequence, ListState};
 use comity_core::reason::Reason;
 

@@ -1,6 +1,6 @@
 //! The keys of actions. Two requests with one key cannot both be meant.
 
-use comity_core::action::{Action, CommandAction, RecordAction};
+use comity_core::approvals::action::{Action, CommandAction, RecordAction};
 use comity_core::list::{BallotId, EntryId};
 use comity_core::records::document::ReadBody;
 use comity_core::{RecordId, RecordKind, SpiffeId};

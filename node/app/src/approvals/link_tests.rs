@@ -1,7 +1,7 @@
 //! Links to entries, and what an annulment leaves.
 
-use comity_core::action::Action;
-use comity_core::approval::CautionCode;
+use comity_core::approvals::action::Action;
+use comity_core::approvals::approval::CautionCode;
 use comity_core::list::{Choice, EntryId};
 use comity_core::{RecordId, RecordKind};
 use serde_json::{Value, json};

@@ -1,8 +1,8 @@
 //! What an approver is told of the versions that a restore has lost. The ballots' cautions cover the commands.
 
 use comity_core::RecordId;
-use comity_core::action::{Action, RecallAction, RecordAction};
-use comity_core::approval::CautionCode;
+use comity_core::approvals::action::{Action, RecallAction, RecordAction};
+use comity_core::approvals::approval::CautionCode;
 
 use crate::approvals::Approvals;
 use crate::error::AppError;

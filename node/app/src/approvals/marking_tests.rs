@@ -1,6 +1,6 @@
 //! Who sees approvals, recalls and links after a record's marking has changed, or the record has gone.
 
-use comity_core::approval::CautionCode;
+use comity_core::approvals::approval::CautionCode;
 use comity_core::records::document::GrantDecision;
 use comity_core::testing::{member, proposal_id};
 use comity_core::{RecordId, RecordKind, SpiffeId};

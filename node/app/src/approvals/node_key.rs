@@ -1,6 +1,6 @@
 //! Keeps the node key while nothing can be agreed.
 
-use comity_core::action::{Action, CommandAction};
+use comity_core::approvals::action::{Action, CommandAction};
 use comity_core::list::Command;
 use comity_core::reason::Reason;
 

@@ -1,8 +1,8 @@
 //! Hands each kind of action to the service that plans it, and commits the plan of one that was approved.
 
-use comity_core::action::{Action, LogAction, RecallAction, RecordAction};
+use comity_core::approvals::action::{Action, LogAction, RecallAction, RecordAction};
+use comity_core::approvals::outcome::Outcome;
 use comity_core::dsse::EnvelopeSignature;
-use comity_core::outcome::Outcome;
 use comity_core::reason::Reason;
 use comity_core::{RecordId, SpiffeId};
 use comity_store::approvals::{Approval, ApprovalState};

@@ -1,7 +1,7 @@
 //! What the partners get by a share, a grant, an answer, a handover or a correction that waits for approval.
 
-use comity_core::action::{Action, RecordAction};
-use comity_core::approval::CautionCode;
+use comity_core::approvals::action::{Action, RecordAction};
+use comity_core::approvals::approval::CautionCode;
 use comity_core::records::document::{Document, GrantDecision};
 use comity_core::sharing::release::Share;
 use comity_core::sharing::release_preview::ReleasePreview;

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::future::Future;
 
-use comity_core::approval::{ApprovalId, LeftOut};
+use comity_core::approvals::approval::{ApprovalId, LeftOut};
 use comity_store::request_id::{RequestId, RequestKind};
 
 use crate::action::{ApprovalRequest, Author};

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::action::Action;
+use comity_core::approvals::action::Action;
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::members::roster::MemberState;
 use comity_core::reason::Reason;

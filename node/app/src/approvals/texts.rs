@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::action::{Action, RecallAction};
-use comity_core::approval::ApprovalKind;
+use comity_core::approvals::action::{Action, RecallAction};
+use comity_core::approvals::approval::ApprovalKind;
 use comity_core::erasure::ErasureResidue;
 use comity_core::holdings::{Place, Searched};
 use comity_core::{Marking, RecordId, SpiffeId, canonical};

@@ -1,6 +1,6 @@
 //! What people must sign for an approval, and who has signed it.
 
-use comity_core::action::Action;
+use comity_core::approvals::action::Action;
 use comity_core::reason::Reason;
 use comity_store::approvals::{Approval, ApprovalState};
 

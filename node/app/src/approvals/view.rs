@@ -5,8 +5,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::access::AccessedResource;
-use comity_core::action::{Act, Action, RecallAction, RecordAction};
-use comity_core::approval::{BatchCounts, CautionCode};
+use comity_core::approvals::action::{Act, Action, RecallAction, RecordAction};
+use comity_core::approvals::approval::{BatchCounts, CautionCode};
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::{BallotId, EntryId, Motion};
 use comity_core::reason::Reason;

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use comity_core::MemberId;
-use comity_core::action::{Action, CommandAction, RecordAction};
+use comity_core::approvals::action::{Action, CommandAction, RecordAction};
 use comity_core::list::{Choice, Motion};
 use comity_core::records::document::GrantDecision;
 use comity_core::records::proposal::PublicPart;

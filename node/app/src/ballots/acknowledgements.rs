@@ -1,7 +1,7 @@
 //! One person acknowledges a set of ballots.
 
 use comity_core::SpiffeId;
-use comity_core::approval::LeftOut;
+use comity_core::approvals::approval::LeftOut;
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::{CommandId, Refusal};
 use comity_core::reason::Reason;

@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 
 use comity_core::SpiffeId;
-use comity_core::action::CommandAction;
-use comity_core::approval::CautionCode;
+use comity_core::approvals::action::CommandAction;
+use comity_core::approvals::approval::CautionCode;
+use comity_core::approvals::usual_marking::UsualMarking;
 use comity_core::gaps::has_only_common_grounds;
 use comity_core::reason::Reason;
-use comity_core::usual_marking::UsualMarking;
 
 use crate::ballots::Ballots;
 use crate::ballots::batch_comparison::is_listing;

@@ -1,6 +1,6 @@
 //! Requests for a set that takes something back: withdrawals of ballots, or ends of measures.
 
-use comity_core::action::CommandAction;
+use comity_core::approvals::action::CommandAction;
 use comity_core::edtf::PartialDate;
 use comity_core::list::{EntryId, MeasureId};
 use comity_core::tabled_together::BallotClass;

@@ -1,6 +1,6 @@
 //! Requests for a set that keeps entries or takes them off the list: reviews, delistings, and objections to those.
 
-use comity_core::action::CommandAction;
+use comity_core::approvals::action::CommandAction;
 use comity_core::list::{EntryId, Ground, Motion, Statement};
 use comity_core::tabled_together::BallotClass;
 use comity_core::{FieldProblem, SpiffeId, Violations, canonical};

@@ -1,7 +1,7 @@
 //! Sets of reviews and of delistings.
 
 use comity_core::RecordKind;
-use comity_core::approval::{BatchCounts, CautionCode, ItemState};
+use comity_core::approvals::approval::{BatchCounts, CautionCode, ItemState};
 use comity_core::canonical::Hex32;
 use comity_core::list::{Choice, Consequence, EntryId, Ground, Measure, Motion};
 use comity_core::reason::Reason;

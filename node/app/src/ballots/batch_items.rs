@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use comity_core::action::{BatchAction, CommandAction};
-use comity_core::approval::ItemState;
+use comity_core::approvals::action::{BatchAction, CommandAction};
+use comity_core::approvals::approval::ItemState;
 use comity_core::canonical::Hex32;
 use comity_core::list::{Ballot, Entry, EntryId, ListState, PublicText};
 use comity_core::reason::Reason;

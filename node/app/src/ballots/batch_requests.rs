@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::action::{Action, BatchAction, BatchKind, CommandAction};
-use comity_core::approval::LeftOut;
+use comity_core::approvals::action::{Action, BatchAction, BatchKind, CommandAction};
+use comity_core::approvals::approval::LeftOut;
 use comity_core::list::{Ballot, Choice, EntryId, Measure, MeasureId, Refusal};
 use comity_core::reason::Reason;
 use comity_core::sharing::view::Views;

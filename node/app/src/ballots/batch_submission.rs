@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::action::{BatchAction, CommandAction};
-use comity_core::approval::ItemState;
+use comity_core::approvals::action::{BatchAction, CommandAction};
+use comity_core::approvals::approval::ItemState;
+use comity_core::approvals::outcome::Outcome;
 use comity_core::dsse::EnvelopeSignature;
-use comity_core::outcome::Outcome;
 use comity_store::approvals::ItemResult;
 
 use crate::ballots::Ballots;

@@ -3,11 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::access::{AccessedResource, TABLED};
-use comity_core::action::CommandAction;
+use comity_core::approvals::action::CommandAction;
+use comity_core::approvals::outcome::{BallotAfter, NotInForce, Outcome};
 use comity_core::canonical::Hex32;
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::{BallotId, Measure, MeasureStanding};
-use comity_core::outcome::{BallotAfter, NotInForce, Outcome};
 use comity_core::{RecordId, VersionId};
 use comity_store::records::RecordError;
 use futures::future::try_join_all;

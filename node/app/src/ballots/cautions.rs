@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::action::{Action, CommandAction};
 use comity_core::annulment::annulled_origins;
-use comity_core::approval::CautionCode;
+use comity_core::approvals::action::{Action, CommandAction};
+use comity_core::approvals::approval::CautionCode;
 use comity_core::consolidated_text::Amendment;
 use comity_core::gaps::GapId;
 use comity_core::list::{Choice, Delisting, EntryId, ListState, Measure, Motion};

@@ -1,6 +1,6 @@
 //! The only place where an action becomes a command, so that the same command is shown, signed and submitted.
 
-use comity_core::action::{CommandAction, KeySignature};
+use comity_core::approvals::action::{CommandAction, KeySignature};
 use comity_core::canonical::Hex32;
 use comity_core::dsse::{Envelope, EnvelopeSignature, pre_authentication_encoding};
 use comity_core::list::{

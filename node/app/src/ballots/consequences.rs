@@ -1,6 +1,6 @@
 //! What the rules would do with this member's answers and motions. It is computed at each reading and never stored.
 
-use comity_core::action::{Action, BatchKind, CommandAction};
+use comity_core::approvals::action::{Action, BatchKind, CommandAction};
 use comity_core::list::{Ballot, BallotAnswer, Choice, Consequence, Hypothesis};
 
 use crate::ballots::Ballots;

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use comity_core::approval::CautionCode;
+use comity_core::approvals::approval::CautionCode;
 use comity_core::same_subject::{Group, Groups, Profile};
 use comity_core::subjects::subject::SourceRecord;
 

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::SpiffeId;
-use comity_core::action::CommandAction;
-use comity_core::approval::CautionCode;
+use comity_core::approvals::action::CommandAction;
+use comity_core::approvals::approval::CautionCode;
 use comity_core::gaps::GapKind;
 use comity_core::list::{BallotId, Choice, EntryId, Ground, ListState, Motion};
 use comity_core::tabled_together::BallotClass;

@@ -1,7 +1,7 @@
 //! Commands about this member's keys, people and address. An administrator prepares them on the machine that has the
 //! keys.
 
-use comity_core::action::{CommandAction, KeySignature};
+use comity_core::approvals::action::{CommandAction, KeySignature};
 use comity_core::dsse::{Envelope, EnvelopeSignature};
 use comity_core::list::{Command, Submission, check_submission};
 use comity_core::{FieldProblem, KeyId, MemberId, SpiffeId, Violations};

@@ -2,8 +2,8 @@
 
 use std::sync::{Arc, Mutex, PoisonError};
 
+use comity_core::approvals::usual_marking::UsualMarking;
 use comity_core::canonical::Hex32;
-use comity_core::usual_marking::UsualMarking;
 
 use crate::ballots::duplicates::Duplicates;
 

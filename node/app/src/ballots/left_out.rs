@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::action::BatchAction;
-use comity_core::approval::LeftOut;
+use comity_core::approvals::action::BatchAction;
+use comity_core::approvals::approval::LeftOut;
 use comity_core::list::Ballot;
 use comity_core::reason::Reason;
 use comity_core::tabled_together::BallotClass;

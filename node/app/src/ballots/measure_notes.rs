@@ -1,7 +1,7 @@
 //! What this node remembers of the measures that it has drafted from a list.
 
-use comity_core::action::CommandAction;
-use comity_core::approval::CautionCode;
+use comity_core::approvals::action::CommandAction;
+use comity_core::approvals::approval::CautionCode;
 use comity_core::edtf::PartialDate;
 use comity_core::list::{CommandId, EntryId, MeasureId};
 use comity_core::reason::Reason;

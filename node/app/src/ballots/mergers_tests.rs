@@ -1,4 +1,4 @@
-use comity_core::approval::CautionCode;
+use comity_core::approvals::approval::CautionCode;
 use comity_core::list::{Consequence, EntryId};
 use comity_core::reason::Reason;
 use comity_core::{RecordId, RecordKind};

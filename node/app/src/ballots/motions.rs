@@ -1,6 +1,6 @@
 //! Tabling motions that have no proposal, and withdrawing ballots.
 
-use comity_core::action::CommandAction;
+use comity_core::approvals::action::CommandAction;
 use comity_core::list::{Ballot, Command, Motion, Statement};
 use comity_core::{FieldProblem, RecordId, SpiffeId, Violations};
 

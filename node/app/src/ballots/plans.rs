@@ -1,7 +1,7 @@
 //! Plans this member's commands, whether they are requested alone or in a set.
 
-use comity_core::action::CommandAction;
-use comity_core::approval::CautionCode;
+use comity_core::approvals::action::CommandAction;
+use comity_core::approvals::approval::CautionCode;
 use comity_core::canonical::Hex32;
 use comity_core::list::{Command, EntryId, Refusal};
 use comity_core::reason::Reason;

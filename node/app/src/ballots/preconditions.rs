@@ -1,7 +1,7 @@
 //! What the members' list must say, for this member to send each kind of command.
 
-use comity_core::action::CommandAction;
-use comity_core::approval::CautionCode;
+use comity_core::approvals::action::CommandAction;
+use comity_core::approvals::approval::CautionCode;
 use comity_core::list::{
     AttachedMeasure, Ballot, BallotId, CommandId, Entry, EntryId, EntryStatus, Measure, MeasureId, Motion, Refusal,
     SilenceState,

@@ -1,6 +1,6 @@
 //! The proposal in a record, and the motion that tables it.
 
-use comity_core::action::CommandAction;
+use comity_core::approvals::action::CommandAction;
 use comity_core::list::{EntryId, Motion};
 use comity_core::records::document::Document;
 use comity_core::records::proposal::Proposal;

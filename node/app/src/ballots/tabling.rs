@@ -1,6 +1,6 @@
 //! Requests to table a proposal.
 
-use comity_core::action::CommandAction;
+use comity_core::approvals::action::CommandAction;
 use comity_core::list::EntryId;
 use comity_core::{RecordId, SpiffeId, VersionId};
 use comity_store::records::StoredRecord;

@@ -1,6 +1,6 @@
 //! Routine work does not undo what the members have decided.
 
-use comity_core::approval::CautionCode;
+use comity_core::approvals::approval::CautionCode;
 use comity_core::gaps::{Gap, GapKind};
 use comity_core::list::{CaseId, Choice, EntryId, Ground, Measure};
 use comity_core::reason::Reason;

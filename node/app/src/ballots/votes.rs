@@ -1,7 +1,7 @@
 //! Votes: asking that this member vote.
 
 use comity_core::SpiffeId;
-use comity_core::action::CommandAction;
+use comity_core::approvals::action::CommandAction;
 use comity_core::list::{Ballot, Choice, CommandId};
 use comity_core::reason::Reason;
 

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::action::{Action, CommandAction};
-use comity_core::approval::ApprovalKind;
+use comity_core::approvals::action::{Action, CommandAction};
+use comity_core::approvals::approval::ApprovalKind;
 use comity_store::approvals::{Approval, ApprovalState};
 
 use crate::ballots::Ballots;

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::action::CommandAction;
-use comity_core::approval::CautionCode;
+use comity_core::approvals::action::CommandAction;
+use comity_core::approvals::approval::CautionCode;
 use comity_core::canonical::Hex32;
 use comity_core::list::{Ballot, BallotState, EntryId, ListState, Measure, Procedure, Statement, entry_of_ballot};
 use comity_core::records::proposal::PublicPart;

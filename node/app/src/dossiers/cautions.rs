@@ -1,6 +1,6 @@
 //! What the two people are warned of before they give a dossier.
 
-use comity_core::approval::CautionCode;
+use comity_core::approvals::approval::CautionCode;
 use comity_core::list::{Case, CaseId};
 use comity_core::records::document::LinkTarget;
 use comity_core::sharing::dossier::Selection;

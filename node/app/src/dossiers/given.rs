@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::action::{Action, RecordAction};
-use comity_core::approval::ApprovalKind;
+use comity_core::approvals::action::{Action, RecordAction};
+use comity_core::approvals::approval::ApprovalKind;
 use comity_core::canonical::{self, Hex32};
 use comity_core::entry_graph::Tie;
 use comity_core::list::EntryId;

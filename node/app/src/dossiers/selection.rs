@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::action::RecordAction;
+use comity_core::approvals::action::RecordAction;
 use comity_core::list::{EntryId, EntryStatus};
 use comity_core::reason::Reason;
 use comity_core::records::clearance::Clearance;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::action::{PlannedReply, RecordAction, SharedVersion};
+use comity_core::approvals::action::{PlannedReply, RecordAction, SharedVersion};
 use comity_core::reason::Reason;
 use comity_core::records::document::{Document, InquiryReply, answer_marking};
 use comity_core::sharing::release::Share;

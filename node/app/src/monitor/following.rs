@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use comity_consensus::RosterStanding;
 use comity_core::Timestamp;
-use comity_core::approval::CautionCode;
+use comity_core::approvals::approval::CautionCode;
 use comity_core::warning::Warning;
 
 /// Administrators are not warned of what ends sooner, such as an election or the catching up after a restart.

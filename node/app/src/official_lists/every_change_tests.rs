@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use comity_core::approval::CautionCode;
+use comity_core::approvals::approval::CautionCode;
 use comity_core::designation::Designation;
 use comity_core::gaps::{Gap, GapKind, GivenParts, Remedy, draft};
 use comity_core::list::{EntryId, Ground, Measure, Motion};

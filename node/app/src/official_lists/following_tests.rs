@@ -1,6 +1,6 @@
 //! The agreed list follows the corrections and removals of its sources.
 
-use comity_core::approval::CautionCode;
+use comity_core::approvals::approval::CautionCode;
 use comity_core::designation::Unread;
 use comity_core::gaps::{Gap, GapKind, GivenParts, Remedy};
 use comity_core::list::EntryId;

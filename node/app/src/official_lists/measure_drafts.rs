@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::action::{Action, BatchAction, CommandAction};
+use comity_core::approvals::action::{Action, BatchAction, CommandAction};
 use comity_core::gaps::{Gap, GivenParts, ListedMeasure};
 use comity_core::list::{CommandId, EntryId, Measure, MeasureId};
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::action::{BatchAction, CommandAction};
+use comity_core::approvals::action::{BatchAction, CommandAction};
 use comity_core::edtf::PartialDate;
 use comity_core::gaps::{Gap, GapId, GapKind, GivenParts, History, MissingParts, Move, Pairing, cites};
 use comity_core::list::{Entry, EntryId, Measure, MeasureId, MeasureStanding};

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::action::CommandAction;
+use comity_core::approvals::action::CommandAction;
 use comity_core::gaps::{Gap, GapId, GapKind, Remedy};
 use comity_core::list::{BallotState, EntryId};
 use comity_core::{MemberId, RecordId, SpiffeId};

@@ -1,6 +1,6 @@
 //! A list designates a subject anew: beside its record, under a new id, or with more than before.
 
-use comity_core::action::CommandAction;
+use comity_core::approvals::action::CommandAction;
 use comity_core::code::Code as _;
 use comity_core::designation::Designation;
 use comity_core::gaps::{Gap, GapKind, GivenParts, MissingDetail, Remedy};

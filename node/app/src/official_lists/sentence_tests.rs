@@ -1,6 +1,6 @@
 //! A filter drafts changed posts, and only ids draft remarks and reasons.
 
-use comity_core::approval::CautionCode;
+use comity_core::approvals::approval::CautionCode;
 use comity_core::designation::Designation;
 use comity_core::gaps::{GapKind, GivenParts, Remedy};
 

@@ -189,7 +189,7 @@ async fn the_gap_of_an_erased_draft_is_dismissed_until_somebody_reopens_it() {
 
 #[tokio::test]
 async fn an_erased_secret_draft_dismisses_its_gap_only_for_those_who_are_cleared() {
-    use comity_core::approval::CautionCode;
+    use comity_core::approvals::approval::CautionCode;
 
     use crate::test_node::{approver, person, policy_officer};
 
@@ -216,7 +216,7 @@ async fn an_erased_secret_draft_dismisses_its_gap_only_for_those_who_are_cleared
     assert_eq!(seen_by(&trainee).await, [1, 1, 0, 0, 0]);
 
     let again = node.stored(draft(&trainee, Tier::Restricted).await).await;
-    let tabling = comity_core::action::CommandAction::Table {
+    let tabling = comity_core::approvals::action::CommandAction::Table {
         proposal: again.id,
         version: again.version,
         amends: None,

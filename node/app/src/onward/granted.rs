@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::action::{Action, CommandAction, RecallAction};
-use comity_core::approval::CautionCode;
+use comity_core::approvals::action::{Action, CommandAction, RecallAction};
+use comity_core::approvals::approval::CautionCode;
 use comity_core::records::document::{Document, GrantDecision, Purpose};
 use comity_core::{Marking, MemberId, RecordId, RecordKind, SpiffeId};
 

@@ -1,6 +1,6 @@
 //! What people are told of a share, on a node with a store, beside what its partner is sent.
 
-use comity_core::approval::CautionCode;
+use comity_core::approvals::approval::CautionCode;
 use comity_core::records::conditions::ConditionChange;
 use comity_core::sharing::no_access::NoAccess;
 use comity_core::sharing::obstacle::Obstacle;

@@ -4,7 +4,7 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::action::SharedPolicy;
+use comity_core::approvals::action::SharedPolicy;
 use comity_core::canonical::Hex32;
 use comity_core::members::party_group::{GroupName, PartyGroup};
 use comity_core::warning::Warning;

@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::action::{PolicyAction, SharedPolicy};
-use comity_core::approval::CautionCode;
+use comity_core::approvals::action::{PolicyAction, SharedPolicy};
+use comity_core::approvals::approval::CautionCode;
 use comity_core::members::party_group::{Expansion, GroupName, PartyGroup, PartyOrGroup, UnusableGroup};
 use comity_core::sharing::policy_preview::{GainedRecord, GainedRecords, PolicyPreview};
 use comity_core::{FieldProblem, MemberId, SpiffeId, Violations, counted};

@@ -1,6 +1,6 @@
 use std::collections::BTreeSet;
 
-use comity_core::action::Action;
+use comity_core::approvals::action::Action;
 use comity_core::members::party_group::{GroupName, PartyOrGroup};
 use comity_core::reason::Reason;
 use comity_core::testing::member;

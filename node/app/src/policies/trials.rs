@@ -2,8 +2,8 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
-use comity_core::action::PolicyAction;
-use comity_core::approval::CautionCode;
+use comity_core::approvals::action::PolicyAction;
+use comity_core::approvals::approval::CautionCode;
 use comity_core::sharing::obstacle::Obstacle;
 use comity_core::sharing::release::{Party, PartyStatus, ReleaseLevel};
 use comity_core::sharing::release_preview::ReleasePreview;

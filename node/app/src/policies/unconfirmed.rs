@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use comity_core::MemberId;
-use comity_core::action::PolicyAction;
+use comity_core::approvals::action::PolicyAction;
 use comity_core::warning::Warning;
 
 use crate::boxed::boxed;

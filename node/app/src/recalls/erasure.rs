@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::action::{Erasure, RecallAction};
+use comity_core::approvals::action::{Erasure, RecallAction};
+use comity_core::approvals::outcome::Outcome;
 use comity_core::erasure::{ErasureObstacle, ErasureResidue};
 use comity_core::list::{Case, CaseId, Delisting};
-use comity_core::outcome::Outcome;
 use comity_core::reason::Reason;
 use comity_core::records::document::Document;
 use comity_core::same_subject::Mention;

@@ -1,9 +1,9 @@
 //! The approval of a recall or an erasure names dossiers. Its readers are cleared for its record, but not for those.
 
-use comity_core::action::{Action, RecallAction};
+use comity_core::approvals::action::{Action, RecallAction};
+use comity_core::approvals::outcome::Outcome;
 use comity_core::code::Code as _;
 use comity_core::erasure::ErasureResidue;
-use comity_core::outcome::Outcome;
 use comity_core::{Marking, SpiffeId};
 use comity_store::approvals::{Approval, StoredOutcome};
 

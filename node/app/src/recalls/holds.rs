@@ -1,7 +1,7 @@
 //! Copies that this member must retain, and recalls that it cannot comply with.
 
-use comity_core::action::RecallAction;
-use comity_core::outcome::Outcome;
+use comity_core::approvals::action::RecallAction;
+use comity_core::approvals::outcome::Outcome;
 use comity_core::reason::Reason;
 use comity_core::sharing::recall::{Answer, BECAUSE_MAX_CHARS};
 use comity_core::sharing::view::ItemDocument;

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::action::RecallAction;
+use comity_core::approvals::action::RecallAction;
+use comity_core::approvals::outcome::Outcome;
 use comity_core::canonical::Hex32;
 use comity_core::counted;
-use comity_core::outcome::Outcome;
 use comity_core::reason::Reason;
 use comity_core::records::document::{Document, Recall};
 use comity_core::sharing::holder::AfterRestore;

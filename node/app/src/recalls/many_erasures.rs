@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::action::{BulkErasure, RecallAction};
+use comity_core::approvals::action::{BulkErasure, RecallAction};
 use comity_core::erasure::{ErasureObstacle, ErasureResidue, PlannedErasure};
 use comity_core::reason::Reason;
 use comity_core::records::document::Document;

@@ -1,5 +1,5 @@
+use comity_core::approvals::outcome::Outcome;
 use comity_core::code::Code as _;
-use comity_core::outcome::Outcome;
 use comity_core::records::document::GrantDecision;
 use comity_core::task::{TaskKind, Tick};
 use comity_core::testing::member;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::action::{Action, RecallAction, RecordAction};
+use comity_core::approvals::action::{Action, RecallAction, RecordAction};
 use comity_core::erased_record::ErasedRecord;
 use comity_core::erasure::ErasureObstacle;
 use comity_core::list::{Ballot, BallotState, Case, CaseId, EntryId, ListState, is_proposal_of_annulled};

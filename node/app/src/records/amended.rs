@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::approval::CautionCode;
+use comity_core::approvals::approval::CautionCode;
 use comity_core::list::EntryId;
 use comity_core::records::proposal::PublicPart;
 use comity_core::records::proposal::lost::Parts;

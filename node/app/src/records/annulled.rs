@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::action::RecordAction;
-use comity_core::approval::CautionCode;
+use comity_core::approvals::action::RecordAction;
+use comity_core::approvals::approval::CautionCode;
 use comity_core::list::Delisting;
 use comity_core::records::document::LinkTarget;
 use comity_core::{RecordId, SpiffeId};

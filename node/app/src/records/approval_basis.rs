@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::action::{Action, RecallAction, RecordAction, TakeBack};
+use comity_core::approvals::action::{Action, RecallAction, RecordAction, TakeBack};
 use comity_core::{Marking, RecordId, Role, SpiffeId, Timestamp, VersionId};
 use comity_store::approvals::Approval;
 

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::action::RecordAction;
-use comity_core::approval::CautionCode;
+use comity_core::approvals::action::RecordAction;
+use comity_core::approvals::approval::CautionCode;
 use comity_core::canonical;
 use comity_core::records::document::{Document, ReadBody};
 use comity_core::records::proposal::PublicPart;

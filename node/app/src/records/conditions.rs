@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::action::{PolicyAction, RecordAction};
-use comity_core::approval::CautionCode;
+use comity_core::approvals::action::{PolicyAction, RecordAction};
+use comity_core::approvals::approval::CautionCode;
 use comity_core::records::conditions::{ConditionChange, Conditions};
 use comity_core::records::document::GrantDecision;
 use comity_core::{Cause, Marking, MemberId, RecordId, RecordKind, SpiffeId, Timestamp, Violations};

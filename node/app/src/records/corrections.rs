@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::action::{Correction, RecordAction};
-use comity_core::outcome::Outcome;
+use comity_core::approvals::action::{Correction, RecordAction};
+use comity_core::approvals::outcome::Outcome;
 use comity_core::reason::Reason;
 use comity_core::records::document::{Document, LinkTarget};
 use comity_core::{Cause, RecordId, SpiffeId, VersionId, Violations};

@@ -1,8 +1,8 @@
 //! Handovers of the material of an evidence reference. Like corrections, they keep the reference's shares.
 
-use comity_core::action::RecordAction;
+use comity_core::approvals::action::RecordAction;
+use comity_core::approvals::outcome::Outcome;
 use comity_core::canonical::{self, Hex32};
-use comity_core::outcome::Outcome;
 use comity_core::records::document::{CustodyEvent, Document};
 use comity_core::{Cause, FieldProblem, MemberId, RecordId, SpiffeId, VersionId, Violations};
 use comity_store::records::{Revision, StoredRecord};

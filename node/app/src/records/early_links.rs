@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::approval::CautionCode;
+use comity_core::approvals::approval::CautionCode;
 use comity_core::list::{EntryId, ListState};
 use comity_core::members::calendar::days_after;
 use comity_core::news::may_precede;

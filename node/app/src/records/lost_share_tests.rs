@@ -1,6 +1,6 @@
 //! A node whose store has the version that DE holds, and has lost the share.
 
-use comity_core::approval::CautionCode;
+use comity_core::approvals::approval::CautionCode;
 use comity_core::reason::Reason;
 use comity_core::sharing::holder::AfterRestore;
 use comity_core::sharing::release::ReleaseLevel;

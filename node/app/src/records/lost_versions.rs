@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::approval::CautionCode;
+use comity_core::approvals::approval::CautionCode;
 use comity_core::{MemberId, RecordId};
 use comity_store::records::{LostVersion, StoredRecord};
 

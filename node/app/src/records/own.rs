@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::action::CommandAction;
+use comity_core::approvals::action::CommandAction;
 use comity_core::list::BallotId;
 use comity_core::sharing::holder::Holder;
 use comity_core::sharing::no_access::NoAccess;

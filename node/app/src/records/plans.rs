@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::action::SharedVersion;
+use comity_core::approvals::action::SharedVersion;
 use comity_core::list::EntryId;
 use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 use comity_store::records::{NewRecord, NewShare, RecordError, Revision, StoredRecord, StoredShare};

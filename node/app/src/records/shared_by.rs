@@ -1,6 +1,6 @@
 //! What an action shares.
 
-use comity_core::action::RecordAction;
+use comity_core::approvals::action::RecordAction;
 use comity_core::records::document::GrantDecision;
 use comity_core::sharing::share_terms::ShareTerms;
 use comity_core::{MemberId, RecordId};

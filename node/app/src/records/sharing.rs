@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::action::{RecordAction, SharedVersion};
-use comity_core::approval::CautionCode;
-use comity_core::outcome::{Outcome, PartlyHidden};
+use comity_core::approvals::action::{RecordAction, SharedVersion};
+use comity_core::approvals::approval::CautionCode;
+use comity_core::approvals::outcome::{Outcome, PartlyHidden};
 use comity_core::reason::Reason;
 use comity_core::records::document::{Document, IntendedUse};
 use comity_core::sharing::no_access::NoAccess;

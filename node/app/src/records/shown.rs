@@ -7,8 +7,8 @@
 use std::collections::BTreeMap;
 use std::ops::Deref;
 
-use comity_core::action::Correction;
-use comity_core::approval::RecordDetails;
+use comity_core::approvals::action::Correction;
+use comity_core::approvals::approval::RecordDetails;
 use comity_core::canonical;
 use comity_core::list::BallotId;
 use comity_core::records::document::{Document, Title};

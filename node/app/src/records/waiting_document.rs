@@ -1,6 +1,6 @@
 //! The document that waits in the stored action of a correction.
 
-use comity_core::action::Correction;
+use comity_core::approvals::action::Correction;
 use comity_core::records::document::Document;
 use comity_store::approvals::Approval;
 

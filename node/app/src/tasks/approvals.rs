@@ -1,7 +1,7 @@
 //! The tasks that approvals give: to decide them, to withdraw those that were overtaken, and to undo those that
 //! took effect after their refusal.
 
-use comity_core::action::{Action, CommandAction, RecallAction};
+use comity_core::approvals::action::{Action, CommandAction, RecallAction};
 use comity_core::list::{BallotId, BallotState, EntryId, ListState};
 use comity_core::task::{Remedy, TaskKind, Tick};
 use comity_core::{MemberId, Role};

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use comity_core::action::{Action, CommandAction, RecordAction};
+use comity_core::approvals::action::{Action, CommandAction, RecordAction};
 use comity_core::list::BallotId;
 use comity_core::task::Tick;
 use comity_core::{MemberId, RecordId, SpiffeId, Timestamp};

@@ -6,7 +6,7 @@ mod next_field;
 #[cfg(test)]
 mod tests;
 
-use comity_core::approval::CautionCode;
+use comity_core::approvals::approval::CautionCode;
 use comity_core::list::{BallotAnswer, BallotId, BallotOutcome, Choice, CommandId, EntryId, Ground};
 use comity_core::tabled_together::{BallotClass, Tabling};
 use comity_core::{MemberId, RecordId, canonical};

@@ -1,9 +1,9 @@
 //! One item of a set: its text, its command to sign, and its result.
 
-use comity_core::action::BatchAction;
-use comity_core::approval::{ApprovalId, CautionCode, Details};
+use comity_core::approvals::action::BatchAction;
+use comity_core::approvals::approval::{ApprovalId, CautionCode, Details};
+use comity_core::approvals::outcome::Outcome;
 use comity_core::canonical::Hex32;
-use comity_core::outcome::Outcome;
 use comity_core::sha256;
 use comity_proto::v1;
 use serde::{Serialize, Serializer};

@@ -1,6 +1,6 @@
 //! Drafts that close gaps.
 
-use comity_core::approval::ApprovalId;
+use comity_core::approvals::approval::ApprovalId;
 use comity_core::edtf::PartialDate;
 use comity_core::gaps::{GapId, GivenParts, MissingParts};
 use comity_core::list::EntryId;

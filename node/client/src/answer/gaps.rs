@@ -1,6 +1,6 @@
 //! What official lists have and the agreed list lacks, and the scope that selects it.
 
-use comity_core::approval::ApprovalId;
+use comity_core::approvals::approval::ApprovalId;
 use comity_core::canonical::{self, InvalidJson};
 use comity_core::edtf::PartialDate;
 use comity_core::gaps::{GapId, GapKind, MissingDetail, Remedy};

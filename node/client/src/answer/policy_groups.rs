@@ -1,7 +1,7 @@
 //! Groups of partners, and one policy for several partners.
 
 use comity_core::MemberId;
-use comity_core::approval::CautionCode;
+use comity_core::approvals::approval::CautionCode;
 use comity_core::canonical::Hex32;
 use comity_core::members::party_group::{GroupName, PartyGroup, PartyOrGroup};
 use comity_core::sharing::policy_preview::PolicyPreview;

@@ -1,6 +1,6 @@
 //! Trials of policies: test cases, explanations, and what a change would do.
 
-use comity_core::approval::CautionCode;
+use comity_core::approvals::approval::CautionCode;
 use comity_core::sharing::obstacle::Obstacle;
 use comity_core::{MemberId, RecordId, canonical};
 use comity_proto::v1;

@@ -1,6 +1,6 @@
 //! Recalls by this member and by partners.
 
-use comity_core::approval::CautionCode;
+use comity_core::approvals::approval::CautionCode;
 use comity_core::sharing::dossier::Addressee;
 use comity_core::{MemberId, RecordId, SpiffeId, VersionId};
 use comity_proto::v1;

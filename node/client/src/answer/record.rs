@@ -7,8 +7,8 @@ pub(super) mod filtered;
 
 use std::collections::BTreeSet;
 
-use comity_core::approval::ApprovalId;
-use comity_core::approval::CautionCode;
+use comity_core::approvals::approval::ApprovalId;
+use comity_core::approvals::approval::CautionCode;
 use comity_core::list::{BallotId, EntryId};
 use comity_core::records::document::{Document, IntendedUse, LinkTarget, Purpose, ReadBody, SourcesBody, Title};
 use comity_core::records::proposal::Proposal;

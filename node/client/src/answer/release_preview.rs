@@ -1,6 +1,6 @@
 //! Sharing records, and what each partner would see of them.
 
-use comity_core::approval::CautionCode;
+use comity_core::approvals::approval::CautionCode;
 use comity_core::sharing::obstacle::Obstacle;
 use comity_core::{MemberId, RecordId, VersionId};
 use comity_proto::v1;

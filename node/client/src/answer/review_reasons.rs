@@ -1,6 +1,6 @@
 //! Why this member's reviews have kept an entry.
 
-use comity_core::approval::ApprovalId;
+use comity_core::approvals::approval::ApprovalId;
 use comity_core::list::EntryId;
 use comity_core::records::marking::Compartment;
 use comity_core::{RecordId, SpiffeId, Tier};

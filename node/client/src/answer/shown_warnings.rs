@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::approval::CautionCode;
+use comity_core::approvals::approval::CautionCode;
 use comity_core::canonical::Hex32;
 use serde::{Deserialize, Serialize};
 

@@ -4,7 +4,7 @@ use std::collections::HashSet;
 use std::fmt::Display;
 
 use comity_client::answer::{Approval, ApprovalFilter, ApprovalState};
-use comity_core::approval::ApprovalKind;
+use comity_core::approvals::approval::ApprovalKind;
 use comity_core::{MemberId, Role};
 use jiff::{SignedDuration, Timestamp};
 

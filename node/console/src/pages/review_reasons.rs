@@ -2,7 +2,7 @@
 
 use askama::Template;
 use comity_client::answer::{Approval, ExaminedEntry, NewReviewReasons, ReviewReasons};
-use comity_core::approval::{ApprovalId, ApprovalKind};
+use comity_core::approvals::approval::{ApprovalId, ApprovalKind};
 use comity_core::rpc::Rpc;
 use comity_core::{Role, Tier};
 

@@ -4,7 +4,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::approval::CautionCode;
+use crate::approvals::approval::CautionCode;
 use crate::subjects::subject::check_text;
 use crate::{FieldProblem, Marking, RecordId, Violations};
 

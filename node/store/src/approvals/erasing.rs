@@ -1,11 +1,11 @@
 //! Removes the texts about an erased record from approvals and their items.
 
-use comity_core::action::{Action, RecallAction};
-use comity_core::approval::ApprovalKind;
+use comity_core::approvals::action::{Action, RecallAction};
+use comity_core::approvals::approval::ApprovalKind;
+use comity_core::approvals::outcome::Outcome;
 use comity_core::canonical;
 use comity_core::code::Code as _;
 use comity_core::erased_record::{ERASED_TEXT, ErasedRecord};
-use comity_core::outcome::Outcome;
 
 use crate::approvals::items::{ITEM_OUTCOME, number};
 use crate::approvals::outcome::StoredOutcome;

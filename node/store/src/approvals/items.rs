@@ -3,8 +3,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::approval::ItemState;
-use comity_core::outcome::Outcome;
+use comity_core::approvals::approval::ItemState;
+use comity_core::approvals::outcome::Outcome;
 use comity_core::{SpiffeId, Timestamp};
 
 use crate::approvals::outcome::StoredOutcome;

@@ -1,7 +1,7 @@
 //! Lists approvals page by page, the newest first.
 
 use comity_core::Timestamp;
-use comity_core::approval::ApprovalKind;
+use comity_core::approvals::approval::ApprovalKind;
 
 use super::{Approval, ApprovalState, Approvals, read};
 use crate::boxed::boxed;

@@ -3,10 +3,10 @@
 use std::fmt;
 use std::str::FromStr;
 
-use comity_core::action::Action;
-use comity_core::approval::{ApprovalKind, LateEffect};
+use comity_core::approvals::action::Action;
+use comity_core::approvals::approval::{ApprovalKind, LateEffect};
+use comity_core::approvals::outcome::Outcome;
 use comity_core::canonical::Hex32;
-use comity_core::outcome::Outcome;
 use comity_core::{KeyId, SpiffeId, Timestamp, VersionId, canonical};
 
 use crate::approvals::outcome::StoredOutcome;

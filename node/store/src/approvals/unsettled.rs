@@ -1,8 +1,8 @@
 //! Approvals whose commands may commit after their call has ended, or after they were refused.
 
 use comity_core::Timestamp;
-use comity_core::approval::LateEffect;
-use comity_core::outcome::Outcome;
+use comity_core::approvals::approval::LateEffect;
+use comity_core::approvals::outcome::Outcome;
 
 use crate::approvals::items::number;
 use crate::approvals::types::{Approval, ApprovalError, ApprovalState};

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use comity_app::{AppError, NewGrant, Withdrawal};
 use comity_core::access::Outcome;
-use comity_core::action::{Action, RecordAction};
+use comity_core::approvals::action::{Action, RecordAction};
 use comity_core::records::document::{DocumentVersion, GrantDecision, Stance};
 use comity_core::{MemberId, RecordId, Timestamp};
 use proptest::sample::Index;

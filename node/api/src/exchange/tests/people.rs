@@ -1,11 +1,11 @@
 //! What FR's people do and read, as calls of `app`.
 
 use comity_app::{AppError, ApprovalRequest, ApprovalView, Chosen, Decided, NewGrant, Node, ShownRecord, Simulated};
-use comity_core::approval::CautionCode;
+use comity_core::approvals::approval::CautionCode;
+use comity_core::approvals::outcome::Outcome;
 use comity_core::canonical::Hex32;
 use comity_core::code::Code as _;
 use comity_core::list::{Choice, Consequence, EntryId};
-use comity_core::outcome::Outcome;
 use comity_core::records::conditions::ConditionChange;
 use comity_core::records::document::GrantDecision;
 use comity_core::sharing::release_preview::ReleasePreview;

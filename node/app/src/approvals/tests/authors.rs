@@ -1,7 +1,7 @@
 //! A request whose author has lost the right to make it, or that was made against an older policy.
 
 use comity_core::Timestamp;
-use comity_core::action::{Action, PolicyAction};
+use comity_core::approvals::action::{Action, PolicyAction};
 use comity_core::reason::Reason;
 use comity_core::testing::member;
 use comity_store::approvals::{Approval, ApprovalState};

@@ -1,7 +1,7 @@
 //! Every kind of action is open on its own case, and on no other.
 
 use comity_core::SpiffeId;
-use comity_core::action_name::ActionName;
+use comity_core::approvals::action_name::ActionName;
 use comity_core::list::CaseId;
 
 use super::rows::{self, Row, Scene};

@@ -1,6 +1,6 @@
 //! Fails each write of an approval in turn, for every kind of action. The node finds a true state without a restart.
 
-use comity_core::action_name::ActionName;
+use comity_core::approvals::action_name::ActionName;
 use comity_store::approvals::{Approval, ApprovalState};
 use comity_store::write_faults::WriteFault;
 use comity_testkit::wait_until;

@@ -1,9 +1,9 @@
 //! A tabling beside edits, withdrawals, recalls, erasures, lost quorums and restarts.
 
-use comity_core::approval::{CautionCode, LateEffect};
+use comity_core::approvals::approval::{CautionCode, LateEffect};
+use comity_core::approvals::outcome::Outcome;
 use comity_core::code::Code as _;
 use comity_core::list::{Ballot, Submission};
-use comity_core::outcome::Outcome;
 use comity_core::reason::Reason;
 use comity_core::task::{Remedy, TaskKind, Tick};
 use comity_core::testing::{member, tries};

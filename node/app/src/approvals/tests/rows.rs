@@ -1,12 +1,12 @@
 //! The rows of the table: every kind of action, with the things that it is about.
 
-use comity_core::action::{Action, CommandAction, LogAction};
-use comity_core::action_name::ActionName;
+use comity_core::approvals::action::{Action, CommandAction, LogAction};
+use comity_core::approvals::action_name::ActionName;
+use comity_core::approvals::outcome::Outcome;
 use comity_core::canonical::{self, Hex32};
 use comity_core::code::Code as _;
 use comity_core::list::{BallotId, ChangeContact, Choice, Command, EntryId, Measure};
 use comity_core::members::pins::Pins;
-use comity_core::outcome::Outcome;
 use comity_core::records::document::{GrantDecision, IntendedUse, LinkTarget};
 use comity_core::sharing::release::ReleaseLevel;
 use comity_core::testing::member;

@@ -1,6 +1,6 @@
 //! A request beside a waiting one with the same key.
 
-use comity_core::action::CommandAction;
+use comity_core::approvals::action::CommandAction;
 use comity_core::list::{BallotId, Choice};
 use comity_core::reason::Reason;
 use comity_core::{RecordId, SpiffeId};

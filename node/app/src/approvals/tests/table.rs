@@ -2,12 +2,12 @@
 //! that nothing would be done exactly when approving fails. Otherwise the outcome is what the page showed.
 
 use comity_core::SpiffeId;
-use comity_core::action::Action;
-use comity_core::action_name::ActionName;
-use comity_core::approval::{CautionCode, Details};
+use comity_core::approvals::action::Action;
+use comity_core::approvals::action_name::ActionName;
+use comity_core::approvals::approval::{CautionCode, Details};
+use comity_core::approvals::outcome::Outcome;
 use comity_core::code::Code as _;
 use comity_core::list::Consequence;
-use comity_core::outcome::Outcome;
 use comity_core::sharing::release::{Party, PartyStatus};
 use comity_core::testing::member;
 use comity_store::approvals::ApprovalState;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::approval::ApprovalId;
+use comity_core::approvals::approval::ApprovalId;
 use comity_core::dsse::EnvelopeSignature;
 use comity_proto::v1;
 

@@ -1,6 +1,6 @@
 //! Many of this member's proposals, read and saved together.
 
-use comity_core::approval::ApprovalId;
+use comity_core::approvals::approval::ApprovalId;
 use comity_core::canonical::Hex32;
 use comity_core::list::EntryId;
 use comity_core::reason::Reason;

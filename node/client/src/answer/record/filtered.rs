@@ -1,8 +1,8 @@
 //! The drafts that a filter does not take along.
 
-use comity_core::approval::ApprovalId;
+use comity_core::approvals::approval::ApprovalId;
+use comity_core::approvals::usual_marking::UsualMarking;
 use comity_core::records::proposal::Proposal;
-use comity_core::usual_marking::UsualMarking;
 use comity_core::{Marking, RecordId};
 use comity_proto::v1;
 

@@ -1,7 +1,7 @@
 //! The facts at the top of an approval: its status, its author, its warnings and its outcome.
 
 use comity_client::answer::{Approval, ApprovalState};
-use comity_core::action::{Action, RecordAction};
+use comity_core::approvals::action::{Action, RecordAction};
 use comity_core::{RecordId, RecordKind};
 
 use super::outcome;

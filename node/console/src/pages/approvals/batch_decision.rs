@@ -2,7 +2,7 @@
 
 use comity_client::answer::{Approval, ApprovalState, BatchItem};
 use comity_client::signing::ItemSignature;
-use comity_core::approval::ApprovalId;
+use comity_core::approvals::approval::ApprovalId;
 
 use super::endings;
 use crate::batch_signatures;

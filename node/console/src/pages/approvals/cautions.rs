@@ -6,7 +6,7 @@ mod words;
 
 use comity_client::Coded;
 use comity_client::answer::{Approval, ApprovalState, Ballot, CaseOutline, ListStatus, ListedAlready};
-use comity_core::approval::CautionCode;
+use comity_core::approvals::approval::CautionCode;
 use comity_core::list::{CaseId, EntryId, Ground, Motion};
 
 use self::sentences::{Sentences, Writer};

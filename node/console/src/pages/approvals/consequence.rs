@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use comity_core::MemberId;
-use comity_core::action::{ActKind, BatchKind};
-use comity_core::approval::Details;
+use comity_core::approvals::action::{ActKind, BatchKind};
+use comity_core::approvals::approval::Details;
 use comity_core::sharing::release_preview::ReleasePreview;
 
 use crate::language::Language;
@@ -147,7 +147,7 @@ fn codes(parties: &[MemberId]) -> impl Iterator<Item = &str> {
 
 #[cfg(test)]
 mod tests {
-    use comity_core::action::RecordAction;
+    use comity_core::approvals::action::RecordAction;
     use comity_core::records::document::DocumentVersion;
     use comity_core::sharing::obstacle::Obstacle;
     use comity_core::sharing::release::ReleaseLevel::Read;

@@ -1,9 +1,9 @@
 //! Carries out the decision: approve or refuse exactly what was shown, or withdraw one's own request.
 
 use comity_client::answer::{Approval, ApprovalState};
-use comity_core::approval::ApprovalId;
+use comity_core::approvals::approval::ApprovalId;
+use comity_core::approvals::outcome::Outcome;
 use comity_core::dsse::EnvelopeSignature;
-use comity_core::outcome::Outcome;
 
 use super::{batch_decision, endings};
 use crate::page::Done;

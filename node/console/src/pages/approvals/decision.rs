@@ -2,7 +2,7 @@
 
 use comity_client::answer::{Approval, ApprovalState};
 use comity_core::Role;
-use comity_core::action::ActKind;
+use comity_core::approvals::action::ActKind;
 use comity_core::list::Consequence;
 
 use super::decide::WITHDRAW;

@@ -1,6 +1,6 @@
 //! The records of an approval that are not shown as a case: opinions, delisting requests, evidence, incidents and others.
 
-use comity_core::approval::RecordDetails;
+use comity_core::approvals::approval::RecordDetails;
 use comity_core::records::document::{Document, Purpose, ReadBody, Stance};
 use comity_core::{Marking, MemberId, RecordId, RecordKind};
 

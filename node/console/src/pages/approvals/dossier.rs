@@ -1,8 +1,8 @@
 //! What the approver of a dossier must know: who gets it, and what happens to each record.
 
 use comity_client::answer::OmittedRecord;
-use comity_core::action::{Action, RecordAction};
-use comity_core::approval::Details;
+use comity_core::approvals::action::{Action, RecordAction};
+use comity_core::approvals::approval::Details;
 use comity_core::sharing::dossier::{Selection, WhyOmitted};
 use comity_core::{RecordId, RecordKind};
 

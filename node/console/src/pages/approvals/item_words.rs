@@ -2,8 +2,8 @@
 
 use comity_client::answer::{BatchItem, ItemState};
 use comity_core::RecordId;
+use comity_core::approvals::outcome::Outcome;
 use comity_core::list::{BallotId, EntryId};
-use comity_core::outcome::Outcome;
 
 use super::outcome;
 use crate::language::Language;

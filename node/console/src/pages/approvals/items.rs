@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use askama::Template;
 use comity_client::answer::{Approval, ApprovalState, BatchItem, ItemState};
 use comity_core::Role;
-use comity_core::approval::{ApprovalId, Details};
+use comity_core::approvals::approval::{ApprovalId, Details};
 use comity_core::list::EntryId;
 
 use super::content::{Content, Source};

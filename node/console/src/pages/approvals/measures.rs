@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use comity_client::answer::{Approval, Entry};
-use comity_core::action::{Action, CommandAction};
+use comity_core::approvals::action::{Action, CommandAction};
 use comity_core::subjects::subject::Slug;
 
 use crate::parts::Cell;

@@ -1,7 +1,7 @@
 //! The table with which a set begins: every name, with what needs attention.
 
 use comity_client::answer::BatchItem;
-use comity_core::approval::ApprovalId;
+use comity_core::approvals::approval::ApprovalId;
 
 use super::measures::MeasureColumns;
 use super::{cautions, item_words, items};

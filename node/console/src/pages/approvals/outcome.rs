@@ -1,9 +1,9 @@
 //! Says what an approved action did, or why nothing was done.
 
 use comity_client::answer::{Approval, ApprovalState};
-use comity_core::approval::LateEffect;
+use comity_core::approvals::approval::LateEffect;
+use comity_core::approvals::outcome::{BallotAfter, NodeAfterLoss, NotInForce, Outcome, PartlyHidden};
 use comity_core::list::Choice;
-use comity_core::outcome::{BallotAfter, NodeAfterLoss, NotInForce, Outcome, PartlyHidden};
 use comity_core::sharing::no_access::NoAccess;
 use comity_core::{MemberId, RecordId};
 

@@ -1,7 +1,7 @@
 //! A policy for several partners: whom its groups stood for, and what it replaces for each partner.
 
-use comity_core::action::{Action, PolicyAction};
-use comity_core::approval::Details;
+use comity_core::approvals::action::{Action, PolicyAction};
+use comity_core::approvals::approval::Details;
 use comity_core::sharing::policy_preview::PolicyPreview;
 
 use crate::act::party_names;

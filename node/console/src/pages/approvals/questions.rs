@@ -2,7 +2,7 @@
 
 use comity_client::answer::{Approval, Record};
 use comity_core::RecordKind;
-use comity_core::action::{Action, RecordAction};
+use comity_core::approvals::action::{Action, RecordAction};
 use comity_core::records::document::LinkTarget;
 
 use crate::marking::HighestMarking;

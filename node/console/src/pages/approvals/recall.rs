@@ -1,8 +1,8 @@
 //! What the approver of a recall, a taking back or an erasure must know: the copies, and the reason.
 
 use comity_client::answer::Titles;
-use comity_core::action::{Action, RecallAction, TakeBack};
-use comity_core::approval::Details;
+use comity_core::approvals::action::{Action, RecallAction, TakeBack};
+use comity_core::approvals::approval::Details;
 
 use crate::erasure_residue;
 use crate::language::Language;

@@ -2,8 +2,8 @@
 
 use askama::Template;
 use comity_client::answer::{Approval, ApprovalState, DelistingRequest};
-use comity_core::action::Act;
-use comity_core::approval::ApprovalKind;
+use comity_core::approvals::action::Act;
+use comity_core::approvals::approval::ApprovalKind;
 
 use super::about::about;
 use super::content::{Content, Source};

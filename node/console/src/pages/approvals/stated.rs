@@ -1,8 +1,8 @@
 //! The texts that others will read after the approval: the reason of a vote, a measure, the statement of a motion.
 
 use comity_core::Timestamp;
-use comity_core::action::{Action, CommandAction, LogAction, PolicyAction, RecallAction, RecordAction};
-use comity_core::approval::Details;
+use comity_core::approvals::action::{Action, CommandAction, LogAction, PolicyAction, RecallAction, RecordAction};
+use comity_core::approvals::approval::Details;
 use comity_core::edtf::PartialDate;
 use comity_core::list::{Command, Measure};
 use comity_core::records::document::{GrantDecision, Purpose};

@@ -3,8 +3,8 @@
 use std::cmp::Reverse;
 
 use comity_client::answer::{Approval, Titles};
-use comity_core::action::{Action, PolicyAction};
-use comity_core::approval::Details;
+use comity_core::approvals::action::{Action, PolicyAction};
+use comity_core::approvals::approval::Details;
 use comity_core::sharing::release;
 use comity_core::{MemberId, RecordId};
 

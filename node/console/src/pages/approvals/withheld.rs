@@ -1,7 +1,7 @@
 //! Says beside each part of a record who does not get it, so that the approver of a share need not work that out.
 
 use comity_client::Coded;
-use comity_core::approval::{CautionCode, RecordDetails};
+use comity_core::approvals::approval::{CautionCode, RecordDetails};
 use comity_core::sharing::release;
 use comity_core::sharing::release_preview::ReleasePreview;
 use comity_core::{MemberId, RecordId};

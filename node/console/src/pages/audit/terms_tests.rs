@@ -17,7 +17,7 @@ use comity_core::task::Tick;
 use crate::language::Language;
 
 /// The code that chooses names for the access log.
-const SOURCES: [&str; 3] = ["node/app/src", "node/api/src", "node/core/src/action"];
+const SOURCES: [&str; 3] = ["node/app/src", "node/api/src", "node/core/src/approvals/action"];
 
 /// Expressions that put a name into an access record, each with the group of its words.
 const WRITTEN_BY: [(&str, &str); 8] = [

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use comity_client::Coded;
 use comity_client::answer::{Entry, EntryFilter, RequestedSet, Tasks};
 use comity_client::signing::ToSign;
-use comity_core::approval::ApprovalKind;
+use comity_core::approvals::approval::ApprovalKind;
 use comity_core::list::{Command, EntryId, Ground};
 
 use super::report;

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use comity_client::answer::{self, Entry, EntryFilter};
 use comity_core::Violations;
-use comity_core::approval::ApprovalKind;
+use comity_core::approvals::approval::ApprovalKind;
 use comity_core::list::{Command, EntryId, Measure};
 
 use super::report;

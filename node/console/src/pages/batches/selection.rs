@@ -4,8 +4,8 @@ use std::collections::{BTreeSet, HashSet};
 
 use askama::Template;
 use comity_client::answer::{Approval, ApprovalFilter, ApprovalState};
-use comity_core::action::BatchAction;
-use comity_core::approval::ApprovalKind;
+use comity_core::approvals::action::BatchAction;
+use comity_core::approvals::approval::ApprovalKind;
 
 use crate::fields::address;
 use crate::language::Language;

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_client::answer::{Filtered, MixedText, NeedsItsId, Record, RecordFilter, RecordState, RequestedSet};
-use comity_core::approval::ApprovalKind;
+use comity_core::approvals::approval::ApprovalKind;
 use comity_core::list::Command;
 use comity_core::records::document::LinkTarget;
 use comity_core::{RecordId, RecordKind, VersionId};

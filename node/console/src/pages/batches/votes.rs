@@ -4,7 +4,7 @@ mod effects;
 
 use comity_client::BallotAction;
 use comity_client::answer::{AcknowledgeError, Acknowledged, Ballot, BallotFilter, RequestedSet};
-use comity_core::approval::ApprovalKind;
+use comity_core::approvals::approval::ApprovalKind;
 use comity_core::list::{self, BallotAnswer, BallotId, Command};
 use comity_core::reason::Reason;
 use comity_core::tabled_together::BallotClass;

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use comity_client::answer::{
     Approval, ApprovalFilter, ApprovalState, Ballot, BallotKind, BallotState, Entry, EntryStatus, Record, RecordState,
 };
-use comity_core::action::{Act, ActKind};
+use comity_core::approvals::action::{Act, ActKind};
 use comity_core::list::Ground;
 use comity_core::news::may_precede;
 use comity_core::records::document::{GrantDecision, Stance, Title};

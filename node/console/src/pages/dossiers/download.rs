@@ -3,8 +3,8 @@
 use comity_client::answer::{Approval, ApprovalState};
 use comity_client::dossier;
 use comity_client::list_export::NoList;
-use comity_core::action::{Action, RecordAction};
-use comity_core::approval::{ApprovalId, Details};
+use comity_core::approvals::action::{Action, RecordAction};
+use comity_core::approvals::approval::{ApprovalId, Details};
 use comity_core::canonical::Hex32;
 use comity_core::sharing::dossier::{Selection, has_expired};
 use comity_core::{Role, Timestamp, sha256};

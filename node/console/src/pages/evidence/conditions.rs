@@ -1,7 +1,7 @@
 //! Adds or removes a condition of the provider of own evidence.
 
 use comity_client::answer::Record;
-use comity_core::approval::CautionCode;
+use comity_core::approvals::approval::CautionCode;
 use comity_core::records::conditions::ConditionChange;
 
 use crate::language::Language;

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use comity_client::answer::{HeldRecords, Titles};
-use comity_core::action::TakeBack;
+use comity_core::approvals::action::TakeBack;
 use comity_core::{MemberId, RecordId, Role};
 
 use super::held::{self, RECORD};

@@ -2,7 +2,7 @@
 
 use comity_client::answer::{Entry, Record};
 use comity_core::Role;
-use comity_core::approval::CautionCode;
+use comity_core::approvals::approval::CautionCode;
 use comity_core::list::EntryId;
 use comity_core::records::common_words::{common_words, in_public};
 use comity_core::records::marking::{Marking, Tier};

@@ -3,7 +3,7 @@
 use comity_client::Coded;
 use comity_client::answer::{AccessLevel, ReleasePreview};
 use comity_core::RecordKind;
-use comity_core::approval::CautionCode;
+use comity_core::approvals::approval::CautionCode;
 
 use crate::language::Language;
 use crate::pages::approvals::cautions;

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use comity_client::answer::{
     Approval, ApprovalFilter, ApprovalState, OnwardRelease, Record, RecordFilter, ReleaseState, Titles,
 };
-use comity_core::action::ActKind;
+use comity_core::approvals::action::ActKind;
 use comity_core::records::document::IntendedUse;
 use comity_core::sharing::no_access::NoAccess;
 use comity_core::{MemberId, RecordId, RecordKind};

@@ -4,8 +4,8 @@
 use std::collections::BTreeSet;
 
 use super::{People, Person};
-use crate::action::{Action, PolicyAction};
-use crate::approval::Details;
+use crate::approvals::action::{Action, PolicyAction};
+use crate::approvals::approval::Details;
 use crate::records::marking::Tier;
 
 /// The rights that somebody has under one table.

@@ -1,6 +1,6 @@
 //! The translations that a changed statement of case has left behind.
 
-use crate::approval::CautionCode;
+use crate::approvals::approval::CautionCode;
 use crate::records::proposal::{PublicPart, Translation};
 
 impl PublicPart {

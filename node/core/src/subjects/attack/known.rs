@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::approval::CautionCode;
+use crate::approvals::approval::CautionCode;
 use crate::edtf::DateRange;
 use crate::list::EntryId;
 use crate::records::proposal::IncidentMention;

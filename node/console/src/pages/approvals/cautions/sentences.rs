@@ -1,7 +1,7 @@
 //! Words one warning: what is the matter, whom it concerns, and what follows.
 
 use comity_client::Coded;
-use comity_core::approval::{ApprovalWarning, CautionCode};
+use comity_core::approvals::approval::{ApprovalWarning, CautionCode};
 use comity_core::list::{BallotId, EntryId};
 use comity_core::records::document::IntendedUse;
 use comity_core::records::proposal::IncidentMention;

@@ -1,6 +1,6 @@
 //! `docs/warnings.md` has every warning in both languages, with the same invented arguments for all.
 
-use comity_core::approval::ApprovalWarning;
+use comity_core::approvals::approval::ApprovalWarning;
 use comity_core::code::{Code as _, RawCode};
 use comity_core::list::BallotOutcome;
 use serde_json::{Value, json};

@@ -2,11 +2,11 @@
 
 #![allow(clippy::unwrap_used, reason = "only tests use it")]
 
+use crate::approvals::outcome::{BallotAfter, NodeAfterLoss, NotInForce, Outcome, PartlyHidden};
 use crate::canonical::Hex32;
 use crate::erasure::ErasureResidue;
 use crate::list::{BallotOutcome, Choice, EntryId, MeasureId};
 use crate::members::member::MemberId;
-use crate::outcome::{BallotAfter, NodeAfterLoss, NotInForce, Outcome, PartlyHidden};
 use crate::reason::Reason;
 use crate::records::record::RecordId;
 use crate::sharing::no_access::NoAccess;

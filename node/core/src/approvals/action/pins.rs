@@ -3,9 +3,9 @@
 use serde::{Deserialize, Serialize};
 
 use crate::Role;
-use crate::action::about::About;
-use crate::action::act::{Act, ActKind};
-use crate::approval_kind::ApprovalKind;
+use crate::approvals::action::about::About;
+use crate::approvals::action::act::{Act, ActKind};
+use crate::approvals::approval_kind::ApprovalKind;
 use crate::members::pins::{PINS, Pins};
 
 /// A change of the keys that this member's node admits.

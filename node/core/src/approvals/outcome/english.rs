@@ -2,11 +2,11 @@
 
 use std::fmt;
 
-use crate::approval::CautionCode;
+use crate::approvals::approval::CautionCode;
+use crate::approvals::outcome::{BallotAfter, NodeAfterLoss, NotInForce, Outcome, PartlyHidden};
 use crate::count::counted;
 use crate::list::BallotId;
 use crate::members::member::MemberId;
-use crate::outcome::{BallotAfter, NodeAfterLoss, NotInForce, Outcome, PartlyHidden};
 use crate::records::record::RecordId;
 use crate::sharing::no_access::NoAccess;
 

@@ -2,9 +2,9 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::action::about::About;
-use crate::action::act::{Act, ActKind};
-use crate::approval_kind::ApprovalKind;
+use crate::approvals::action::about::About;
+use crate::approvals::action::act::{Act, ActKind};
+use crate::approvals::approval_kind::ApprovalKind;
 use crate::canonical::Hex32;
 use crate::records::document::{CustodyEvent, Grant, GrantDecision, InquiryReply, Purpose};
 use crate::sharing::dossier::Selection;

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use crate::action::about::About;
-use crate::action::act::{Act, ActKind};
-use crate::action::batch_kind::BatchKind;
-use crate::action::commands::CommandAction;
+use crate::approvals::action::about::About;
+use crate::approvals::action::act::{Act, ActKind};
+use crate::approvals::action::batch_kind::BatchKind;
+use crate::approvals::action::commands::CommandAction;
 use crate::canonical::Hex32;
 use crate::list::EntryId;
 use crate::tabled_together::BallotClass;

@@ -217,8 +217,8 @@ impl Action {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::action_name::ActionName;
-    use crate::approval_kind::ApprovalKind;
+    use crate::approvals::action_name::ActionName;
+    use crate::approvals::approval_kind::ApprovalKind;
     use crate::{Marking, Tier};
 
     /// An action of this name: its kind of approval, its resource, and its stored JSON.

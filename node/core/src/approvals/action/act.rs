@@ -1,7 +1,7 @@
 //! The fields from which a client describes an action in any language.
 
-use crate::action::batch_kind::BatchKind;
-use crate::action_name::ActionName;
+use crate::approvals::action::batch_kind::BatchKind;
+use crate::approvals::action_name::ActionName;
 use crate::list::{Choice, EntryId, MeasureId, Motion};
 use crate::members::member::MemberId;
 use crate::records::document::{GrantDecision, IntendedUse, Title};

@@ -1,6 +1,6 @@
 //! The properties that all kinds of actions have.
 
-use crate::approval_kind::ApprovalKind;
+use crate::approvals::approval_kind::ApprovalKind;
 use crate::list::{BallotId, EntryId};
 use crate::{RecordId, Role};
 

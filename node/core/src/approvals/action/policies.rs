@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use crate::action::about::About;
-use crate::action::act::{Act, ActKind};
-use crate::approval_kind::ApprovalKind;
+use crate::approvals::action::about::About;
+use crate::approvals::action::act::{Act, ActKind};
+use crate::approvals::approval_kind::ApprovalKind;
 use crate::members::party_group::GroupName;
 use crate::{MemberId, Role};
 

@@ -4,9 +4,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::Role;
 use crate::access::LostRange;
-use crate::action::about::About;
-use crate::action::act::{Act, ActKind};
-use crate::approval_kind::ApprovalKind;
+use crate::approvals::action::about::About;
+use crate::approvals::action::act::{Act, ActKind};
+use crate::approvals::approval_kind::ApprovalKind;
 
 /// An action on the access log that needs two people.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

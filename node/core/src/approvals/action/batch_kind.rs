@@ -1,6 +1,6 @@
 //! The kinds of sets.
 
-use crate::approval_kind::ApprovalKind;
+use crate::approvals::approval_kind::ApprovalKind;
 use crate::list::Choice;
 
 /// What all items of a set do.

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::action::Action;
+use crate::approvals::action::Action;
 use crate::canonical::{self, Hex32};
 use crate::consolidated_text::{Amendment, ConsolidatedText, MergerInputs};
 use crate::digest::sha256;

@@ -12,7 +12,7 @@ use serde::Serialize;
 pub use self::caution::CautionCode;
 pub use self::details::{Change, Details, RecordDetails};
 pub use self::items::{BatchCounts, InvalidItemState, ItemState, LeftOut};
-pub use crate::approval_kind::ApprovalKind;
+pub use crate::approvals::approval_kind::ApprovalKind;
 use crate::members::member::MemberId;
 
 /// Short and random, so that people can say it to each other: `A-7K3M9QXT`.

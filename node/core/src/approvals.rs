@@ -1,0 +1,8 @@
+//! What needs two people: the actions, the cautions that an approver is shown, and the outcomes.
+
+pub mod action;
+pub mod action_name;
+pub mod approval;
+pub(crate) mod approval_kind;
+pub mod outcome;
+pub mod usual_marking;
