@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use comity_core::canonical;
-use comity_core::export::{ListExport, VerifiedList};
+use comity_core::list::export::{ListExport, VerifiedList};
 use comity_demo::federation::Federation;
 use comity_testkit::wait_until;
 

@@ -5,8 +5,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::canonical::{self, Hex32};
-use comity_core::export::{ListDigest, Memory};
 use comity_core::list::EntryId;
+use comity_core::list::export::{ListDigest, Memory};
 use comity_core::members::genesis::Genesis;
 use serde::{Deserialize, Serialize};
 

@@ -5,7 +5,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use comity_core::export::{Known, PublishedStatus, StartingPoint, VerifiedList};
+use comity_core::list::export::{Known, PublishedStatus, StartingPoint, VerifiedList};
 use comity_core::members::genesis::Genesis;
 use comity_core::{Timestamp, counted};
 use comity_dossier::PROOF;

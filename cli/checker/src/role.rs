@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
-use comity_core::export::{ListExport, StartingPoint};
+use comity_core::list::export::{ListExport, StartingPoint};
 use comity_core::members::genesis::Genesis;
 use comity_dossier::{CONTENTS, PROOF, STATEMENT, is_zipped_dossier};
 use comity_import::spreadsheet::{ColumnMap, MAP_MAX_BYTES, parse_map};

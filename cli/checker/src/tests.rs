@@ -3,7 +3,7 @@
 use std::fs;
 use std::sync::Arc;
 
-use comity_core::export::{ListDigest, StartingPoint};
+use comity_core::list::export::{ListDigest, StartingPoint};
 use comity_core::members::genesis::Genesis;
 use comity_core::testing::{Depth, Federation, History, member};
 use comity_core::{Timestamp, canonical};

@@ -5,7 +5,7 @@
 use std::path::Path;
 
 use clap::Args;
-use comity_core::export::{Known, KnownSigners, ListDigest, VerifiedList};
+use comity_core::list::export::{Known, KnownSigners, ListDigest, VerifiedList};
 use comity_core::members::genesis::Genesis;
 use comity_publish::INDEX;
 use comity_system::known_lists::{VerifiedPositions, read_starting_point, starting_point_file};

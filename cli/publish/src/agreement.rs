@@ -1,7 +1,7 @@
 //! Who agreed to a listing, and who only did not object.
 
 use comity_core::MemberId;
-use comity_core::export::PublicEntry;
+use comity_core::list::export::PublicEntry;
 use comity_core::list::{Authority, Decided, PublishedEvent};
 
 use crate::proven::Standing;

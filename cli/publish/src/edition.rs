@@ -2,9 +2,9 @@
 
 use std::borrow::Cow;
 
-use comity_core::consolidated_text::ConsolidatedText;
 use comity_core::edtf::PartialDate;
-use comity_core::export::PublicList;
+use comity_core::list::consolidated_text::ConsolidatedText;
+use comity_core::list::export::PublicList;
 use comity_core::list::{EntryId, Measure, MeasureStanding};
 use comity_core::records::proposal::PublicPart;
 use comity_core::subjects::subject::Identifier;

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::thread::{self, JoinHandle};
 
-use comity_core::export::{CheckedBefore, Known, UnprovenExport};
+use comity_core::list::export::{CheckedBefore, Known, UnprovenExport};
 use comity_core::members::genesis::Genesis;
 
 use crate::error::PublishError;

@@ -4,9 +4,9 @@ use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 use comity_core::canonical::Hex32;
-use comity_core::consolidated_text::ConsolidatedText;
-use comity_core::entry_graph::only_holder;
-use comity_core::export::{PublicEntry, PublicList};
+use comity_core::list::consolidated_text::ConsolidatedText;
+use comity_core::list::entry_graph::only_holder;
+use comity_core::list::export::{PublicEntry, PublicList};
 use comity_core::list::{EntryId, Mergers, PublishedEvent};
 use comity_core::records::proposal::PublicPart;
 use comity_core::subjects::subject::{Link, SourceRecord, SubjectKind};

@@ -1,7 +1,7 @@
 //! Finds the new publications in a newer export of the same list, without parsing the old ones again.
 
 use comity_core::canonical::Hex32;
-use comity_core::export::{ExportedPublication, ListExport};
+use comity_core::list::export::{ExportedPublication, ListExport};
 
 /// The bytes before the first publication.
 const BEGIN: &[u8] = b"\"publications\":[";
@@ -53,7 +53,7 @@ fn begin(export: &[u8]) -> Option<usize> {
 
 #[cfg(test)]
 mod tests {
-    use comity_core::export::{ExportedAnnulments, ExportedText};
+    use comity_core::list::export::{ExportedAnnulments, ExportedText};
 
     use super::*;
 

@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError};
 
 use comity_core::Timestamp;
-use comity_core::export::PublicEntry;
+use comity_core::list::export::PublicEntry;
 use serde::{Deserialize, Serialize};
 
 /// The number of entries in a piece. Former entries count, too, so an entry always stays in the same piece.

@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, OnceLock};
 
 use comity_core::canonical::Hex32;
-use comity_core::consolidated_text::{ConsolidatedText, FollowedText};
-use comity_core::export::{
+use comity_core::list::consolidated_text::{ConsolidatedText, FollowedText};
+use comity_core::list::export::{
     CheckedBefore, Known, ListExport, PublicEntry, PublishedStatus, UnprovenExport, VerifiedList,
 };
 use comity_core::list::{Authority, EntryId, EntryTexts, Measure, Publication, PublishedEvent, Statement};

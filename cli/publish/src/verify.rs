@@ -8,7 +8,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use comity_core::canonical::{self, Hex32, InvalidJson};
-use comity_core::export::{Known, UnprovenExport};
+use comity_core::list::export::{Known, UnprovenExport};
 use comity_core::members::genesis::Genesis;
 use comity_system::parallel::map_in_parallel;
 use serde::Deserialize;

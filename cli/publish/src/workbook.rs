@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::io;
 
-use comity_core::export::PublicEntry;
+use comity_core::list::export::PublicEntry;
 use miniz_oxide::DataFormat;
 use miniz_oxide::deflate::CompressionLevel;
 use miniz_oxide::deflate::core::{CompressorOxide, TDEFLFlush, TDEFLStatus, compress_to_output};

@@ -3,7 +3,7 @@
 
 use std::io;
 
-use comity_core::export::PublicEntry;
+use comity_core::list::export::PublicEntry;
 use comity_core::records::proposal::SubjectEvent;
 use comity_core::subjects::subject::{Name, NameKind, NameQuality};
 use comity_core::{MemberId, Timestamp};

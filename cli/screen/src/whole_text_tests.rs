@@ -6,9 +6,9 @@ use std::fs;
 use std::rc::Rc;
 
 use comity_core::canonical::{self, Hex32};
-use comity_core::consolidated_text::{Amendment, ConsolidatedText, Lineage};
-use comity_core::entry_graph::EntryGraph;
-use comity_core::export::{ListExport, PublishedStatus, VerifiedList};
+use comity_core::list::consolidated_text::{Amendment, ConsolidatedText, Lineage};
+use comity_core::list::entry_graph::EntryGraph;
+use comity_core::list::export::{ListExport, PublishedStatus, VerifiedList};
 use comity_core::list::{EntryId, Ground, ListState, Motion};
 use comity_core::records::proposal::PublicPart;
 use comity_core::subjects::subject::{NameKind, NameQuality, Subject};

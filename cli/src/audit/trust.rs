@@ -12,7 +12,7 @@ use comity_client::list_export::NoList;
 use comity_client::log_proof::Older;
 use comity_core::access::{Attested, LogRoster};
 use comity_core::checkpoint::SignedCheckpoint;
-use comity_core::export::VerifiedList;
+use comity_core::list::export::VerifiedList;
 use comity_core::members::genesis::Genesis;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;

@@ -2,8 +2,8 @@
 
 use comity_client::answer::Entry;
 use comity_client::{Node, Tabled, TabledText};
-use comity_core::consolidated_text::Amendment;
 use comity_core::list::Motion;
+use comity_core::list::consolidated_text::Amendment;
 use comity_core::records::proposal::PublicPart;
 use comity_offline::failure::Failure;
 use comity_offline::output::Format;

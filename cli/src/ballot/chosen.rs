@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use clap::Args;
 use comity_client::answer::{Ballot, BallotKind, OpenBallots};
 use comity_core::MemberId;
-use comity_core::tabled_together::BallotClass;
+use comity_core::list::tabled_together::BallotClass;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 

@@ -6,7 +6,7 @@ use comity_client::answer::{Ballot, BallotFilter, BallotState};
 use comity_client::wire::text_or_empty;
 use comity_client::{CallError, Node};
 use comity_core::list::Choice;
-use comity_core::tabled_together::tabled_together;
+use comity_core::list::tabled_together::tabled_together;
 use comity_offline::failure::Failure;
 use comity_offline::member_codes::in_cell;
 use comity_offline::output::Format;

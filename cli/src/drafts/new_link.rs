@@ -2,8 +2,8 @@
 
 use comity_client::Node;
 use comity_client::answer::{Entry, ImportedRecord};
-use comity_core::entry_graph::{Relation, VOCABULARY};
 use comity_core::list::EntryId;
+use comity_core::list::entry_graph::{Relation, VOCABULARY};
 use comity_core::subjects::subject::{Link, Slug, SourceRecord, Subject};
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;

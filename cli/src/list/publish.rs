@@ -7,7 +7,7 @@ mod watch;
 
 use std::sync::Arc;
 
-use comity_core::export::Known;
+use comity_core::list::export::Known;
 use comity_offline::failure::Failure;
 pub(super) use comity_offline::list::stable_path;
 use comity_offline::output::in_shell;

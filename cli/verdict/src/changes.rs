@@ -1,8 +1,8 @@
 //! What the list has changed since a dossier, as a table of before and after.
 
 use comity_core::Timestamp;
-use comity_core::export::{PublicList, PublishedStatus};
 use comity_core::list::EntryId;
+use comity_core::list::export::{PublicList, PublishedStatus};
 use comity_core::sharing::dossier::DossierChange;
 use comity_dossier::{Change, ChangeRow};
 use serde::Serialize;

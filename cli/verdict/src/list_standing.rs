@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use comity_core::export::{Known, VerifiedList};
+use comity_core::list::export::{Known, VerifiedList};
 use comity_core::members::genesis::Genesis;
 use comity_core::{Timestamp, counted};
 use comity_names::list_age::FRESH_DAYS;

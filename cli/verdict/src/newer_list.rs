@@ -1,7 +1,7 @@
 //! What today's list says of a dossier's signer, and whether it is recent enough to confirm that.
 
 use comity_core::Timestamp;
-use comity_core::export::{KeyStanding, Older};
+use comity_core::list::export::{KeyStanding, Older};
 use comity_dossier::Signed;
 use comity_publish::Proven;
 use serde::Serialize;

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use comity_core::counted;
-use comity_core::export::{Known, ListExport, VerifiedList};
+use comity_core::list::export::{Known, ListExport, VerifiedList};
 use comity_core::members::genesis::Genesis;
 use comity_core::records::bag::{PayloadFile, payload_sha256, tag_unlike_a_new_bags};
 use comity_dossier::{

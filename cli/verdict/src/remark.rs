@@ -5,7 +5,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use comity_core::Timestamp;
-use comity_core::export::ListDigest;
+use comity_core::list::export::ListDigest;
 
 /// A label and its lines. A field without lines is not shown.
 pub type Field = (&'static str, Vec<String>);

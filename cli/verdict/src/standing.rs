@@ -3,8 +3,8 @@
 use std::fmt;
 
 use comity_core::Timestamp;
-use comity_core::export::PublishedStatus;
 use comity_core::list::Ground;
+use comity_core::list::export::PublishedStatus;
 
 use crate::list_standing::ListDoubt;
 use crate::remark::{Advice, TimeFormat};

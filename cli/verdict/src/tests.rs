@@ -1,8 +1,8 @@
 //! Every state of a list and of a dossier, with its exit code, its colour and its heading.
 
 use comity_core::Timestamp;
-use comity_core::export::PublishedStatus;
 use comity_core::list::Ground;
+use comity_core::list::export::PublishedStatus;
 
 use crate::list_standing::{ListDoubt, ListStanding, MaxAge};
 use crate::standing::{Changed, Doubt, Findings};

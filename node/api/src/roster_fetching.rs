@@ -7,7 +7,7 @@ use std::time::Duration;
 use comity_app::Node;
 use comity_consensus::Consensus;
 use comity_core::MemberId;
-use comity_core::export::{ExportedPublication, RosterProof, UnprovenRoster};
+use comity_core::list::export::{ExportedPublication, RosterProof, UnprovenRoster};
 use comity_core::members::roster::{KeptRoster, Roster};
 use comity_proto::v1;
 use comity_proto::v1::checkpoint_service_client::CheckpointServiceClient;

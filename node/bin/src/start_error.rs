@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use comity_app::{AppError, InternalError};
 use comity_consensus::cosign::CosignError;
-use comity_core::export::UnprovenExport;
+use comity_core::list::export::UnprovenExport;
 use comity_core::{MemberId, Violations};
 use comity_identity::tls::TlsSetupError;
 use comity_identity::{ChainError, CredentialsError, InvalidTrust, SigningKeyError};

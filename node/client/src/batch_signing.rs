@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use comity_core::approvals::action::{Action, CommandAction};
 use comity_core::approvals::approval::Details;
+use comity_core::list::tabled_together::BallotClass;
 use comity_core::list::{Command, EntryId, Ground, Motion};
-use comity_core::tabled_together::BallotClass;
 
 use crate::answer::{Approval, BatchItem};
 use crate::connection::Node;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use comity_core::canonical::Hex32;
-use comity_core::export::Known;
+use comity_core::list::export::Known;
 use comity_core::members::genesis::{Genesis, RosterMember};
 use comity_core::rpc::Rpc;
 use comity_core::{MemberId, SpiffeId, Timestamp};

@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use comity_core::approvals::approval::{ApprovalId, ApprovalKind, Details};
 use comity_core::canonical::Hex32;
-use comity_core::export::ListExport;
 use comity_core::list::EntryId;
+use comity_core::list::export::ListExport;
 use comity_core::reason::Reason;
 use comity_core::records::document::{Document, Evidence, IntendedUse};
 use comity_core::sharing::dossier::{Addressee, DossierChange, Selection};

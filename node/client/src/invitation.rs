@@ -6,7 +6,9 @@ use std::path::Path;
 use std::sync::Arc;
 
 use comity_core::canonical::Hex32;
-use comity_core::export::{InvitationHeader, Inviter, Known, ListExport, ReadError, ReplayedList, UnprovenExport};
+use comity_core::list::export::{
+    InvitationHeader, Inviter, Known, ListExport, ReadError, ReplayedList, UnprovenExport,
+};
 use comity_core::members::genesis::Genesis;
 use comity_core::violation::Violations;
 use comity_proto::v1;

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use comity_core::checkpoint::{Checkpoint, SignedCheckpoint};
-use comity_core::export::cosigners_of;
+use comity_core::list::export::cosigners_of;
 use comity_core::members::genesis::Genesis;
 use comity_core::members::roster::Voters;
 

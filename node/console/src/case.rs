@@ -1,7 +1,7 @@
 //! Shows a proposal in words: the subject and the case against it. `parts/case.html`.
 
-use comity_core::consolidated_text::{ConsolidatedText, Detail, MergedDetail};
-use comity_core::entry_graph::{Period, Relation};
+use comity_core::list::consolidated_text::{ConsolidatedText, Detail, MergedDetail};
+use comity_core::list::entry_graph::{Period, Relation};
 use comity_core::records::proposal::{
     IncidentMention, MeasureSought, Proposal, ProposalRead, PublicPart, Source, SubjectEvent, Translation,
 };

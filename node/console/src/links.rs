@@ -1,7 +1,7 @@
 //! The other end of a link, with its present name.
 
 use comity_client::answer::Entry;
-use comity_core::entry_graph::{End, EndStatus, Relation};
+use comity_core::list::entry_graph::{End, EndStatus, Relation};
 use comity_core::subjects::subject::Link;
 
 use crate::case::{Case, dated};

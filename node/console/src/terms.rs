@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 use std::sync::LazyLock;
 
-use comity_core::entry_graph::{Relation, VOCABULARY};
+use comity_core::list::entry_graph::{Relation, VOCABULARY};
 
 use crate::language::{Language, plain};
 

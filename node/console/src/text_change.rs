@@ -3,7 +3,7 @@
 
 use std::collections::HashSet;
 
-use comity_core::consolidated_text::Amendment;
+use comity_core::list::consolidated_text::Amendment;
 use comity_core::records::proposal::PublicPart;
 use comity_core::sentences::sentences;
 
@@ -119,8 +119,8 @@ fn split_by<'a>(text: &'a str, other: &str) -> (Vec<&'a str>, Vec<&'a str>) {
 
 #[cfg(test)]
 mod tests {
-    use comity_core::consolidated_text::ConsolidatedText;
     use comity_core::list::EntryId;
+    use comity_core::list::consolidated_text::ConsolidatedText;
     use serde_json::json;
 
     use super::*;

@@ -10,7 +10,7 @@ use proptest::sample::Index;
 use crate::canonical::{self, Hex32};
 use crate::checkpoint::SignedCheckpoint;
 use crate::dsse::Envelope;
-use crate::export::ListExport;
+use crate::list::export::ListExport;
 use crate::list::{Choice, ListState, PublicText, Submission, check_accepted};
 use crate::members::genesis::Genesis;
 use crate::merkle;
@@ -65,7 +65,7 @@ fn read_all(bytes: &[u8]) {
     let _ = ListExport::verify(bytes, genesis);
     if let Ok(note) = SignedCheckpoint::from_bytes(bytes) {
         assert_eq!(SignedCheckpoint::from_bytes(&note.to_bytes()).unwrap(), note);
-        let _ = crate::export::cosigners_of(&note, history.state.roster().voters());
+        let _ = crate::list::export::cosigners_of(&note, history.state.roster().voters());
         let _ = note.verify(&note.checkpoint.origin, &MemberKeys::of(0).node.verifying_key());
     }
     let mut state = ListState::new(genesis.clone());

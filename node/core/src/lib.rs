@@ -5,14 +5,12 @@
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 pub mod access;
-pub mod annulment;
 pub mod anomaly;
 pub mod approvals;
 pub mod canonical;
 pub mod checkpoint;
 pub mod citation;
 pub mod code;
-pub mod consolidated_text;
 mod count;
 pub mod csv;
 pub mod designation;
@@ -20,10 +18,8 @@ mod digest;
 pub mod disk_usage;
 pub mod dsse;
 pub mod edtf;
-pub mod entry_graph;
 pub mod erased_record;
 pub mod erasure;
-pub mod export;
 pub mod fault;
 pub mod ftm;
 pub mod gaps;
@@ -45,7 +41,6 @@ pub mod sentences;
 pub mod sharing;
 pub mod shown_text;
 pub mod subjects;
-pub mod tabled_together;
 pub mod task;
 #[cfg(any(test, feature = "testing"))]
 pub mod testing;

@@ -3,6 +3,7 @@
 //! Every node calls [`ListState::apply`] with the same commands in the same order. Raft only decides the order. Each command is signed by
 //! its member, and every node checks the signature.
 
+pub mod annulment;
 mod apply;
 mod ballot;
 mod ballot_outcome;
@@ -11,10 +12,13 @@ mod checked;
 pub(crate) mod command;
 mod command_log;
 mod consequence;
+pub mod consolidated_text;
 mod entry;
+pub mod entry_graph;
 pub(crate) mod entry_id;
 mod entry_texts;
 mod erased_texts;
+pub mod export;
 mod liveness;
 mod mergers;
 mod publication;
@@ -24,6 +28,7 @@ mod shown_measure;
 mod silence;
 mod state;
 mod stored_state;
+pub mod tabled_together;
 mod used_ids;
 mod verdict;
 

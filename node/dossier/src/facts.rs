@@ -2,10 +2,10 @@
 
 use comity_core::citation::{citation, official_number};
 use comity_core::code::ToArgument;
-use comity_core::consolidated_text::{Detail, MergedDetail};
 use comity_core::edtf::PartialDate;
-use comity_core::entry_graph::Tie;
 use comity_core::list::Measure;
+use comity_core::list::consolidated_text::{Detail, MergedDetail};
+use comity_core::list::entry_graph::Tie;
 use comity_core::members::contact::Contact;
 use comity_core::records::document::{CustodyEvent, ReadBody, SourcesBody};
 use comity_core::records::marking::Handling;

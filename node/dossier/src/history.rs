@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::sync::Arc;
 
-use comity_core::entry_graph::LinkedText;
-use comity_core::export::{ListExport, PublicList};
+use comity_core::list::entry_graph::LinkedText;
+use comity_core::list::export::{ListExport, PublicList};
 use comity_core::list::{Authority, EntryId, Mergers, Publication, PublishedEvent, Statement};
 use comity_core::members::contact::Contact;
 use comity_core::members::genesis::Genesis;

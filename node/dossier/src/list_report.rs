@@ -2,7 +2,7 @@
 
 use askama::Template;
 use comity_core::Timestamp;
-use comity_core::export::{PublishedStatus, VerifiedList};
+use comity_core::list::export::{PublishedStatus, VerifiedList};
 use comity_core::members::genesis::Genesis;
 
 use crate::facts::{Facts, words};

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use comity_core::consolidated_text::{ConsolidatedText, FollowedText};
-use comity_core::entry_graph::{EntryGraph, LinkTargetStatus, LinkedText, Tie};
+use comity_core::list::consolidated_text::{ConsolidatedText, FollowedText};
+use comity_core::list::entry_graph::{EntryGraph, LinkTargetStatus, LinkedText, Tie};
 use comity_core::list::{AttachedMeasure, EntryId, PublishedEvent};
 use comity_core::members::contact::Contact;
 use comity_core::same_subject::Profile;

@@ -7,8 +7,8 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use comity_core::Timestamp;
-use comity_core::entry_graph::{LinkedText, Tie};
 use comity_core::list::EntryId;
+use comity_core::list::entry_graph::{LinkedText, Tie};
 use comity_core::sharing::dossier::Difference;
 
 use crate::compare::differences;

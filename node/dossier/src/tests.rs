@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use comity_core::canonical::Hex32;
-use comity_core::entry_graph::EntryGraph;
-use comity_core::export::VerifiedList;
+use comity_core::list::entry_graph::EntryGraph;
+use comity_core::list::export::VerifiedList;
 use comity_core::list::{EntryId, Ground, Motion, Publication};
 use comity_core::members::contact::Contact;
 use comity_core::records::document::{Document, IntendedUse};

@@ -4,10 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::canonical::{self, Hex32};
 use comity_core::dsse::Envelope;
-use comity_core::export::{
+use comity_core::list::EntryId;
+use comity_core::list::export::{
     KeyStanding, ListDigest, ListExport, PublicEntry, PublicList, PublishedStatus, VerifiedList,
 };
-use comity_core::list::EntryId;
 use comity_core::members::genesis::Genesis;
 use comity_core::members::roster::MemberStatus;
 use comity_core::same_subject::Profile;

@@ -11,8 +11,8 @@ use std::sync::Arc;
 use std::{fs, io};
 
 use comity_core::canonical::Hex32;
-use comity_core::export::{InvalidStartingPoint, Known, ListDigest, Memory, StartingPoint};
 use comity_core::list::EntryId;
+use comity_core::list::export::{InvalidStartingPoint, Known, ListDigest, Memory, StartingPoint};
 use comity_core::members::genesis::Genesis;
 use comity_core::unicode::in_utf_8;
 

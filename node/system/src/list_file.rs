@@ -7,7 +7,7 @@ use std::io::{self, BufRead, BufWriter, Write};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use comity_core::export::{Known, ListExport, TemporaryFile, UnprovenExport, VerifiedList};
+use comity_core::list::export::{Known, ListExport, TemporaryFile, UnprovenExport, VerifiedList};
 use comity_core::members::genesis::Genesis;
 use flate2::Compression;
 use flate2::write::GzEncoder;

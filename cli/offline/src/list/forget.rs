@@ -5,7 +5,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use comity_core::export::ListDigest;
+use comity_core::list::export::ListDigest;
 use comity_system::known_lists::VerifiedPositions;
 use comity_system::roster_files::read_genesis;
 use serde::Serialize;

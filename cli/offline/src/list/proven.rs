@@ -5,7 +5,7 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use comity_core::export::{Known, UnprovenExport, VerifiedList};
+use comity_core::list::export::{Known, UnprovenExport, VerifiedList};
 use comity_core::members::genesis::Genesis;
 use comity_publish::{Proven, UnprovenFolder, VerifiedFolder};
 use comity_system::file::read_bounded;

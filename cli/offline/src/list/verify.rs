@@ -4,13 +4,13 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use clap::Args;
-use comity_core::consolidated_text::MergedDetail;
 use comity_core::counted;
-use comity_core::entry_graph::EntryGraph;
-use comity_core::export::{
+use comity_core::list::ShownMeasure;
+use comity_core::list::consolidated_text::MergedDetail;
+use comity_core::list::entry_graph::EntryGraph;
+use comity_core::list::export::{
     Known, KnownSigners, ListDigest, Older, PublicEntry, PublishedStatus, StateUse, VerifiedList,
 };
-use comity_core::list::ShownMeasure;
 use comity_core::members::genesis::Genesis;
 use comity_core::{MemberId, Timestamp, canonical};
 use comity_publish::{Index, Proven, VerifiedFolder};

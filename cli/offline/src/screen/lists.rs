@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use clap::{ArgGroup, Args};
 use comity_core::Timestamp;
-use comity_core::export::Known;
+use comity_core::list::export::Known;
 use comity_core::members::genesis::Genesis;
 use comity_import::ImportError;
 use comity_screen::{CustomersError, List, ListFile, ListFormat, ListInfo, MaxAge, SPREADSHEET_ADVICE};

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use comity_core::counted;
-use comity_core::export::Older;
+use comity_core::list::export::Older;
 use comity_import::text::Encoding;
 use comity_screen::{
     Answer, Difference, FileSettings, InvalidReceipt, LeftOut, List, Receipt, ReceiptFolder, ReceiptKey, Run, Screening,

@@ -1,7 +1,7 @@
 //! The part of an attack's page that says who had which role, and who was in command.
 
-use comity_core::entry_graph::{End, Held, Tie};
 use comity_core::list::EntryId;
+use comity_core::list::entry_graph::{End, Held, Tie};
 use comity_core::records::proposal::IncidentMention;
 use comity_core::subjects::attack::{ChainOfCommand, ChainRow};
 

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use askama::Template;
 use comity_core::MemberId;
-use comity_core::export::{PublicEntry, PublishedStatus};
+use comity_core::list::export::{PublicEntry, PublishedStatus};
 use comity_design::{StateRow, StateTable};
 
 use super::frame::Frame;

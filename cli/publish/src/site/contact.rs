@@ -1,7 +1,7 @@
 //! The addresses for people who are listed, or are mistaken for somebody who is.
 
 use comity_core::MemberId;
-use comity_core::export::PublicEntry;
+use comity_core::list::export::PublicEntry;
 use comity_core::members::contact::Contact;
 
 use super::words::Language;

@@ -2,7 +2,7 @@
 
 use comity_core::Timestamp;
 use comity_core::edtf::{DateRange, PartialDate};
-use comity_core::entry_graph::Period;
+use comity_core::list::entry_graph::Period;
 
 use super::words::Language;
 use crate::ftm;

@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 
 use askama::Template;
 use comity_core::MemberId;
-use comity_core::export::PublicEntry;
+use comity_core::list::export::PublicEntry;
 use comity_core::subjects::subject::CountryCode;
 
 use super::entry::EntryPage;

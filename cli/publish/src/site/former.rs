@@ -1,7 +1,7 @@
 //! The page of an entry that was delisted, annulled, withheld or merged into another.
 
 use askama::Template;
-use comity_core::export::{PublicEntry, PublishedStatus};
+use comity_core::list::export::{PublicEntry, PublishedStatus};
 use comity_core::list::{EntryId, PublishedEvent};
 use comity_core::records::proposal::SubjectEvent;
 

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use askama::Template;
-use comity_core::export::PublishedStatus;
+use comity_core::list::export::PublishedStatus;
 
 use super::frame::{Frame, Link};
 use super::history::{Event, events};

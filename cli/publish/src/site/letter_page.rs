@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::export::{PublicEntry, PublishedStatus};
+use comity_core::list::export::{PublicEntry, PublishedStatus};
 use comity_core::records::proposal::PublicPart;
 
 use crate::proven::Proven;

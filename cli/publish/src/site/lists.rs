@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use askama::Template;
 use comity_core::MemberId;
-use comity_core::export::PublicEntry;
+use comity_core::list::export::PublicEntry;
 
 use super::attribution::Attribution;
 use super::facts::{Fact, Facts, Value};

@@ -1,7 +1,7 @@
 //! The states' measures on the page of an entry.
 
 use comity_core::edtf::{DateRange, PartialDate};
-use comity_core::export::PublicEntry;
+use comity_core::list::export::PublicEntry;
 use comity_core::list::{Measure, MeasureStanding};
 use comity_core::{MemberId, Timestamp};
 

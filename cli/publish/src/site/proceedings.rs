@@ -1,6 +1,6 @@
 //! An entry's events in one line. It always has all of them, so that no warrant stands without its quashing.
 
-use comity_core::export::PublicEntry;
+use comity_core::list::export::PublicEntry;
 use comity_core::records::proposal::SubjectEvent;
 
 use super::words::Language;

@@ -3,8 +3,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::export::{PublicEntry, PublishedStatus};
 use comity_core::list::EntryId;
+use comity_core::list::export::{PublicEntry, PublishedStatus};
 use comity_core::subjects::attack;
 use comity_core::subjects::subject::NameKind;
 use serde::Serialize;

@@ -4,9 +4,9 @@
 use std::collections::{BTreeSet, HashSet};
 use std::ops::Bound;
 
-use comity_core::consolidated_text::ConsolidatedText;
-use comity_core::entry_graph::{EntryGraph, LinkTargetStatus, LinkedText};
-use comity_core::export::{PublicEntry, PublishedStatus};
+use comity_core::list::consolidated_text::ConsolidatedText;
+use comity_core::list::entry_graph::{EntryGraph, LinkTargetStatus, LinkedText};
+use comity_core::list::export::{PublicEntry, PublishedStatus};
 use comity_core::list::{EntryId, PublishedEvent};
 use comity_core::records::proposal::PublicPart;
 use comity_core::subjects::attack;

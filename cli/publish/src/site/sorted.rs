@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::entry_graph::EntryGraph;
-use comity_core::export::PublicEntry;
+use comity_core::list::entry_graph::EntryGraph;
+use comity_core::list::export::PublicEntry;
 use comity_core::list::{Authority, EntryId, PublishedEvent};
 use comity_core::records::proposal::PublicPart;
 use comity_core::subjects::subject::CountryCode;

@@ -1,8 +1,8 @@
 //! An entry's links in both directions: a picture and a list on its page, and pages of their own if there are many.
 
 use askama::Template;
-use comity_core::entry_graph::{EndStatus, EntryGraph, Tie};
 use comity_core::list::EntryId;
+use comity_core::list::entry_graph::{EndStatus, EntryGraph, Tie};
 use comity_design::{Branch, Picture};
 
 use super::facts::{Fact, Facts, Value};

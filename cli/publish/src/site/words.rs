@@ -10,7 +10,7 @@ use std::collections::HashMap;
 use std::sync::LazyLock;
 
 use comity_core::MemberId;
-use comity_core::entry_graph::Relation;
+use comity_core::list::entry_graph::Relation;
 use comity_core::subjects::subject::CountryCode;
 
 pub(crate) use self::texts::Words;

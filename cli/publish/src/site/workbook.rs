@@ -2,8 +2,8 @@
 
 use comity_core::MemberId;
 use comity_core::edtf::PartialDate;
-use comity_core::export::{PublicEntry, PublishedStatus};
 use comity_core::list::Measure;
+use comity_core::list::export::{PublicEntry, PublishedStatus};
 use comity_design::StateTable;
 
 use super::entry::{NameRow, address, identifier};

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 use std::fs;
 
-use comity_core::entry_graph::VOCABULARY;
 use comity_core::list::Ground;
+use comity_core::list::entry_graph::VOCABULARY;
 use comity_testkit::{Need, need};
 use serde_json::{Value, json};
 

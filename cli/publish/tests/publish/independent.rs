@@ -7,7 +7,7 @@ use std::process::Command;
 
 use comity_core::MemberId;
 use comity_core::dsse::PublicKey;
-use comity_core::export::Known;
+use comity_core::list::export::Known;
 use comity_core::list::{Choice, EndMeasure, EntryId, Ground, Motion, ReplaceNode, ReplacedKeys, Submission};
 use comity_core::members::contact::Contact;
 use comity_core::members::rule::{BallotKind, Rule, Rules};

@@ -8,7 +8,7 @@ use std::path::Path;
 use std::sync::OnceLock;
 
 use comity_core::Timestamp;
-use comity_core::export::Known;
+use comity_core::list::export::Known;
 use comity_core::list::{EntryId, Ground, Motion};
 use comity_core::testing::{Depth, Say, member};
 use comity_publish::{FollowedFolder, FollowedList, How, Pages, Proven, publish};

@@ -7,7 +7,7 @@ use std::process::Command;
 
 use calamine::{Data, DataType as _, Reader as _, Xlsx, open_workbook};
 use comity_core::canonical::Hex32;
-use comity_core::export::Known;
+use comity_core::list::export::Known;
 use comity_core::list::{EntryId, Ground};
 use comity_core::members::contact::Contact;
 use comity_core::testing::{Depth, Federation, History, Say, member};

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use comity_core::export::{Known, ListExport};
+use comity_core::list::export::{Known, ListExport};
 use comity_core::list::{EntryId, Ground};
 use comity_core::testing::{Depth, member};
 use comity_publish::{FollowedFolder, FollowedList, How, Proven, PublishError, publish};

@@ -14,7 +14,7 @@ use std::fs;
 use std::path::Path;
 
 use comity_core::Timestamp;
-use comity_core::export::Known;
+use comity_core::list::export::Known;
 use comity_core::list::{EntryId, Ground, Measure, Motion};
 use comity_core::members::contact::Contact;
 use comity_core::testing::{Depth, Federation, History, Say, measure, member};

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use comity_core::edtf::DateRange;
-use comity_core::entry_graph::{End, EndStatus, EntryGraph, Held, Tie, ties_on_or_all};
 use comity_core::list::EntryId;
+use comity_core::list::entry_graph::{End, EndStatus, EntryGraph, Held, Tie, ties_on_or_all};
 use comity_offline::page::one_line;
 use serde::Serialize;
 
@@ -111,7 +111,7 @@ fn doubt(held: Option<Held>) -> String {
 
 #[cfg(test)]
 mod tests {
-    use comity_core::entry_graph::{LinkTargetStatus, LinkedText};
+    use comity_core::list::entry_graph::{LinkTargetStatus, LinkedText};
     use serde_json::json;
 
     use super::*;

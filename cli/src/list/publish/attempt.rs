@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use comity_core::counted;
-use comity_core::export::ListExport;
+use comity_core::list::export::ListExport;
 use comity_core::members::genesis::Genesis;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use comity_client::invitation::Invitation;
-use comity_core::export::Known;
+use comity_core::list::export::Known;
 use comity_offline::failure::Failure;
 use comity_system::file::write_whole;
 use comity_system::known_lists::compared_file;

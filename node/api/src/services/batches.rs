@@ -8,8 +8,8 @@ use comity_core::FieldProblem;
 use comity_core::access::{AccessedResource, NOTHING_SHOWN};
 use comity_core::approvals::action::BatchAction;
 use comity_core::list::EntryId;
+use comity_core::list::tabled_together::BallotClass;
 use comity_core::reason::Reason;
-use comity_core::tabled_together::BallotClass;
 use comity_proto::v1;
 use tonic::{Request, Response, Status};
 

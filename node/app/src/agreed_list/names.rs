@@ -5,7 +5,7 @@ use std::sync::{Arc, OnceLock};
 
 use comity_consensus::Consensus;
 use comity_core::canonical::Hex32;
-use comity_core::consolidated_text::Lineage;
+use comity_core::list::consolidated_text::Lineage;
 use comity_core::list::{Entry, EntryId, EntryStatus, ListState, Mergers};
 use comity_core::records::proposal::PublicPart;
 use comity_core::same_subject::{Decision, Profile};

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use comity_consensus::{Consensus, Digest};
-use comity_core::export::roster_checkpoint;
+use comity_core::list::export::roster_checkpoint;
 use comity_core::members::roster::{KeptRoster, roster_leaves};
 
 pub(super) struct RecipientsRoster {

@@ -5,10 +5,10 @@ use comity_core::approvals::approval::{BatchCounts, CautionCode, Details, ItemSt
 use comity_core::approvals::outcome::Outcome;
 use comity_core::canonical::Hex32;
 use comity_core::code::Code as _;
+use comity_core::list::tabled_together::BallotClass;
 use comity_core::list::{BallotOutcome, Choice, Consequence, EntryId, Measure};
 use comity_core::records::marking::Caveat;
 use comity_core::records::proposal::Proposal;
-use comity_core::tabled_together::BallotClass;
 use comity_core::testing::proposal_id;
 use comity_core::{FieldProblem, RecordId, RecordKind, SpiffeId};
 use comity_store::approvals::ApprovalState;

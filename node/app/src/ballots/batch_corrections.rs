@@ -2,8 +2,8 @@
 
 use comity_core::approvals::action::CommandAction;
 use comity_core::edtf::PartialDate;
+use comity_core::list::tabled_together::BallotClass;
 use comity_core::list::{EntryId, MeasureId};
-use comity_core::tabled_together::BallotClass;
 use comity_core::{RecordId, SpiffeId};
 
 use crate::ballots::Ballots;

@@ -1,8 +1,8 @@
 //! Requests for a set that keeps entries or takes them off the list: reviews, delistings, and objections to those.
 
 use comity_core::approvals::action::CommandAction;
+use comity_core::list::tabled_together::BallotClass;
 use comity_core::list::{EntryId, Ground, Motion, Statement};
-use comity_core::tabled_together::BallotClass;
 use comity_core::{FieldProblem, SpiffeId, Violations, canonical};
 
 use crate::ballots::Ballots;

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::annulment::annulled_origins;
 use comity_core::approvals::action::{Action, CommandAction};
 use comity_core::approvals::approval::CautionCode;
-use comity_core::consolidated_text::Amendment;
 use comity_core::gaps::GapId;
+use comity_core::list::annulment::annulled_origins;
+use comity_core::list::consolidated_text::Amendment;
 use comity_core::list::{Choice, Delisting, EntryId, ListState, Measure, Motion};
 use comity_core::reason::Reason;
 use comity_core::records::common_words::{common_words, in_public};

@@ -6,8 +6,8 @@ use comity_core::SpiffeId;
 use comity_core::approvals::action::CommandAction;
 use comity_core::approvals::approval::CautionCode;
 use comity_core::gaps::GapKind;
+use comity_core::list::tabled_together::BallotClass;
 use comity_core::list::{BallotId, Choice, EntryId, Ground, ListState, Motion};
-use comity_core::tabled_together::BallotClass;
 
 use crate::ballots::Ballots;
 use crate::ballots::batch_items::entry_of;

@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use comity_core::approvals::action::BatchAction;
 use comity_core::approvals::approval::LeftOut;
 use comity_core::list::Ballot;
+use comity_core::list::tabled_together::BallotClass;
 use comity_core::reason::Reason;
-use comity_core::tabled_together::BallotClass;
 use comity_core::{FieldProblem, Violations};
 
 use crate::error::AppError;

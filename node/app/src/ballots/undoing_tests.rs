@@ -229,7 +229,7 @@ async fn an_annulled_subject_is_noticed_in_a_draft_a_gap_a_ballot_and_the_search
     let (ballot, cautions) = open_ballot(&node).await;
     assert_eq!(cautions, [warning]);
     for (choice, is_taken) in [(Choice::Yes, false), (Choice::No, true)] {
-        let ballots = (vec![ballot.clone()], comity_core::tabled_together::BallotClass::Listings);
+        let ballots = (vec![ballot.clone()], comity_core::list::tabled_together::BallotClass::Listings);
         let mut set = node.ballots.request_votes(&operator(), ballots, choice, None, false).await.unwrap();
         node.ballots.leave_out_annulled(&operator(), &mut set).await.unwrap();
         assert_eq!(set.asked.is_some(), is_taken, "{choice}");

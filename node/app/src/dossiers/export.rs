@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use comity_core::canonical::Hex32;
-use comity_core::export::ListDigest;
+use comity_core::list::export::ListDigest;
 use comity_core::list::{Authority, Entry, ListState, Publication, PublishedEvent, Statement};
 use comity_core::reason::Reason;
 use comity_core::sharing::dossier::{Selection, WRITE_DAYS, has_expired};

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::annulment::annulled_origins;
+use comity_core::list::annulment::annulled_origins;
 use comity_core::list::{Delisting, EntryId};
 use comity_core::records::document::LinkTarget;
 use comity_core::{RecordId, RecordKind, canonical};

@@ -1,7 +1,7 @@
 //! The tasks of open ballots.
 
+use comity_core::list::tabled_together::{BallotClass, Tabling, tabled_together};
 use comity_core::list::{Ballot, Clock, ListState, Procedure};
-use comity_core::tabled_together::{BallotClass, Tabling, tabled_together};
 use comity_core::task::{Deadline, TaskKind};
 
 use crate::tasks::item::{Item, Name};

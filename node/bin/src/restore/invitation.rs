@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use comity_core::MemberId;
 use comity_core::dsse::PublicKey;
-use comity_core::export::{InvitationHeader, Known, ListExport, TemporaryFile};
+use comity_core::list::export::{InvitationHeader, Known, ListExport, TemporaryFile};
 use comity_core::members::genesis::Genesis;
 use comity_system::gzip::unpacked;
 

@@ -3,7 +3,7 @@
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
-use comity_core::export::ListDigest;
+use comity_core::list::export::ListDigest;
 use comity_core::{MemberId, Tier, TrustDomain};
 use comity_identity::browser::ConsoleAddress;
 

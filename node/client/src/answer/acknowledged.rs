@@ -1,7 +1,7 @@
 //! One person acknowledges many ballots.
 
+use comity_core::list::tabled_together::BallotClass;
 use comity_core::list::{Acknowledge, BallotId, Command};
-use comity_core::tabled_together::BallotClass;
 use comity_proto::v1;
 use serde::Serialize;
 

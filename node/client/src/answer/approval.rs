@@ -9,8 +9,8 @@ use comity_core::approvals::approval::{ApprovalId, ApprovalKind, ApprovalWarning
 use comity_core::approvals::outcome::Outcome;
 use comity_core::canonical::{self, Hex32};
 use comity_core::code::RawCode;
-use comity_core::consolidated_text::MergerInputs;
-use comity_core::entry_graph::are_numbered;
+use comity_core::list::consolidated_text::MergerInputs;
+use comity_core::list::entry_graph::are_numbered;
 use comity_core::list::{BallotId, Command, EntryId, Motion, PublicText};
 use comity_core::records::proposal::PublicPart;
 use comity_core::{RecordId, SpiffeId, sha256};

@@ -7,8 +7,8 @@ mod next_field;
 mod tests;
 
 use comity_core::approvals::approval::CautionCode;
+use comity_core::list::tabled_together::{BallotClass, Tabling};
 use comity_core::list::{BallotAnswer, BallotId, BallotOutcome, Choice, CommandId, EntryId, Ground};
-use comity_core::tabled_together::{BallotClass, Tabling};
 use comity_core::{MemberId, RecordId, canonical};
 use comity_proto::v1;
 use jiff::Timestamp;

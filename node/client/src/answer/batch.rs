@@ -1,8 +1,8 @@
 //! Requests for one approval of many tablings or votes, and what the node left out of them.
 
+use comity_core::list::tabled_together::BallotClass;
 use comity_core::list::{Choice, EntryId, Ground};
 use comity_core::reason::Reason;
-use comity_core::tabled_together::BallotClass;
 use comity_core::{FieldProblem, RecordId, VersionId};
 use comity_proto::v1;
 use serde::Serialize;

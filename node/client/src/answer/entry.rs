@@ -1,8 +1,8 @@
 //! A subject on the agreed list.
 
 use comity_core::approvals::approval::CautionCode;
-use comity_core::consolidated_text::{ConsolidatedText, MergedDetail, MergerInputs};
-use comity_core::entry_graph::{End, EndStatus, Period, Relation, Tie};
+use comity_core::list::consolidated_text::{ConsolidatedText, MergedDetail, MergerInputs};
+use comity_core::list::entry_graph::{End, EndStatus, Period, Relation, Tie};
 use comity_core::list::{BallotId, EntryId, Ground, ShownMeasure};
 use comity_core::records::proposal::PublicPart;
 use comity_core::subjects::subject::SubjectKind;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::entry_graph::{End, EndStatus};
+use comity_core::list::entry_graph::{End, EndStatus};
 use comity_core::list::{EntryId, Mergers};
 
 use super::entry::Entry;

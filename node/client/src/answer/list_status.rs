@@ -2,7 +2,7 @@
 
 use comity_core::MemberId;
 use comity_core::canonical::Hex32;
-use comity_core::export::ListDigest;
+use comity_core::list::export::ListDigest;
 use comity_proto::v1;
 use jiff::Timestamp;
 use serde::Serialize;

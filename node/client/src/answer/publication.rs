@@ -1,7 +1,7 @@
 //! A leaf of the public log.
 
 use comity_core::canonical::{self, Hex32, InvalidJson};
-use comity_core::export::ExportedText;
+use comity_core::list::export::ExportedText;
 use comity_core::list::{self, EntryId, PublishedEvent, Statement};
 use comity_core::records::proposal::PublicPart;
 use comity_proto::v1;

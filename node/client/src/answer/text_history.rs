@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::consolidated_text::{ConsolidatedText, FollowedText};
+use comity_core::list::consolidated_text::{ConsolidatedText, FollowedText};
 use comity_core::list::{EntryId, PublishedEvent};
 use comity_core::records::proposal::PublicPart;
 

@@ -17,8 +17,8 @@ pub(super) mod words;
 
 use askama::Template;
 use comity_client::answer::{Ballot, BallotFilter};
+use comity_core::list::tabled_together::BallotClass;
 use comity_core::rpc::Rpc;
-use comity_core::tabled_together::BallotClass;
 
 use self::open::{groups, open_ballots};
 use self::words::Words;

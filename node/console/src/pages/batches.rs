@@ -10,8 +10,8 @@ mod votes;
 
 use askama::Template;
 use comity_core::Role;
+use comity_core::list::tabled_together::BallotClass;
 use comity_core::rpc::Rpc;
-use comity_core::tabled_together::BallotClass;
 
 use self::entries::Purpose;
 use self::selection::Selection;

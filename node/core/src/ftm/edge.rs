@@ -1,9 +1,9 @@
 //! Writes a link as an edge of the most specific schema that fits both its ends.
 
-use crate::entry_graph::Relation;
 use crate::ftm::entity::{Entity, schema_of};
 use crate::ftm::link;
 use crate::ftm::write::unlisted;
+use crate::list::entry_graph::Relation;
 use crate::subjects::subject::{SourceRecord, SubjectKind};
 
 /// The subjects that a property can refer to.

@@ -1,9 +1,9 @@
 //! Reads subjects, sanctions and attacks from entities.
 
 use crate::edtf::{DateRange, PartialDate};
-use crate::entry_graph::Relation;
 use crate::ftm::entity::{Entity, kind_of};
 use crate::ftm::{edge, identifier, link};
+use crate::list::entry_graph::Relation;
 use crate::members::member::MemberId;
 use crate::records::proposal::IncidentMention;
 use crate::subjects::subject::{

@@ -1,10 +1,10 @@
 //! Writes subjects and measures as entities.
 
 use crate::edtf::{DateRange, PartialDate};
-use crate::entry_graph::Period;
 use crate::ftm::entity::{Entity, schema_of};
 use crate::ftm::{identifier, link};
 use crate::list::Measure;
+use crate::list::entry_graph::Period;
 use crate::members::member::MemberId;
 use crate::records::proposal::{IncidentMention, PublicPart};
 use crate::subjects::subject::{

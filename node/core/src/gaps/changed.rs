@@ -6,7 +6,6 @@
 use std::collections::BTreeMap;
 
 use crate::designation::Designation;
-use crate::entry_graph::EntryGraph;
 use crate::gaps::fact::{Fact, Facts, Field};
 use crate::gaps::generated::texts_in;
 use crate::gaps::history::History;
@@ -14,6 +13,7 @@ use crate::gaps::listed_measure::is_under;
 use crate::gaps::normal::{letters, words};
 use crate::gaps::removed::Removed;
 use crate::list::Measure;
+use crate::list::entry_graph::EntryGraph;
 use crate::timestamp::Timestamp;
 
 /// How much of one fact is quoted, and how many facts of one field.

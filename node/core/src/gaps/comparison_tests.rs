@@ -7,9 +7,9 @@ use serde_json::{Value, json};
 
 use super::tests::listed_entry;
 use super::*;
-use crate::consolidated_text::ConsolidatedText;
 use crate::designation::Designation;
-use crate::entry_graph::EntryGraph;
+use crate::list::consolidated_text::ConsolidatedText;
+use crate::list::entry_graph::EntryGraph;
 use crate::list::{AttachedMeasure, Measure};
 use crate::records::marking::{Marking, Tier};
 use crate::records::proposal::PublicPart;

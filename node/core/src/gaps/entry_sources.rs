@@ -2,13 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::consolidated_text::ConsolidatedText;
 use crate::edtf::PartialDate;
-use crate::entry_graph::EntryGraph;
 use crate::gaps::gap::Gap;
 use crate::gaps::history::{History, RecordText};
 use crate::gaps::pairing::Pairing;
 use crate::gaps::removed::Removed;
+use crate::list::consolidated_text::ConsolidatedText;
+use crate::list::entry_graph::EntryGraph;
 use crate::list::{Entry, Measure};
 use crate::members::member::MemberId;
 use crate::records::proposal::PublicPart;

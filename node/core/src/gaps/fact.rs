@@ -4,9 +4,9 @@
 
 use crate::designation::Designation;
 use crate::edtf::DateRange;
-use crate::entry_graph::EntryGraph;
 use crate::gaps::compared::Compared;
 use crate::gaps::normal::{letters, sentences, words};
+use crate::list::entry_graph::EntryGraph;
 use crate::records::proposal::PublicPart;
 use crate::subjects::subject::{
     Address, Contact, CountryCode, Craft, Identifier, Link, Name, NameKind, NameQuality, Programme, Subject,

@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 
 use crate::canonical::Hex32;
-use crate::entry_graph::EntryGraph;
 use crate::gaps::compared::Compared;
 use crate::gaps::fact::{Fact, Facts, Field, parts_of_craft};
+use crate::list::entry_graph::EntryGraph;
 use crate::records::proposal::PublicPart;
 use crate::subjects::subject::Name;
 

@@ -7,7 +7,7 @@ use super::comparison_tests::{Scene, day, history, read};
 use super::*;
 use crate::canonical::Hex32;
 use crate::designation::Designation;
-use crate::entry_graph::EntryGraph;
+use crate::list::entry_graph::EntryGraph;
 use crate::records::marking::{Marking, Tier};
 use crate::records::proposal::PublicPart;
 use crate::subjects::subject::{NameKind, NameQuality, SourceRecord};

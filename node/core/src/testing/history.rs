@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::canonical::Hex32;
 use crate::checkpoint::{Checkpoint, SignedCheckpoint};
 use crate::dsse::Envelope;
-use crate::export::{
+use crate::list::export::{
     ExportedAnnulments, ExportedCommands, ExportedPublication, ExportedText, ListExport, annulling_leaves,
 };
 use crate::list::{

@@ -1,7 +1,7 @@
 //! What the calls are about: a French record that some parties hold and others must not learn of, and related data.
 
 use comity_core::Role::{Operator, Policy};
-use comity_core::export::ListExport;
+use comity_core::list::export::ListExport;
 use comity_core::members::rule::{BallotKind, Rules};
 use comity_demo::federation::Plan;
 use comity_tests::federation::plan_by;

@@ -1,6 +1,6 @@
 //! A list that is not today's.
 
-use comity_core::export::{ListDigest, StartingPoint};
+use comity_core::list::export::{ListDigest, StartingPoint};
 
 use super::*;
 

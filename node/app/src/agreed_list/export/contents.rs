@@ -6,7 +6,7 @@ use std::time::Duration;
 use comity_consensus::cosign::Heads;
 use comity_core::canonical::Hex32;
 use comity_core::checkpoint::SignedCheckpoint;
-use comity_core::export::annulling_leaves;
+use comity_core::list::export::annulling_leaves;
 use comity_core::list::{EntryId, ListState, Publication};
 use comity_core::reason::Reason;
 
@@ -29,7 +29,7 @@ pub(super) struct Contents {
     pub(super) annulments: Option<Annulments>,
 }
 
-/// As [`comity_core::export::ExportedAnnulments`], with the numbers of the publications.
+/// As [`comity_core::list::export::ExportedAnnulments`], with the numbers of the publications.
 pub(super) struct Annulments {
     pub(super) checkpoint: SignedCheckpoint,
     pub(super) leaf_hashes: Vec<Hex32>,

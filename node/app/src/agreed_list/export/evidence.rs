@@ -5,8 +5,8 @@ use std::io;
 use comity_consensus::MissingSegment;
 use comity_core::Envelope;
 use comity_core::canonical::Hex32;
-use comity_core::export::ExportedPublication;
 use comity_core::list::Evidence;
+use comity_core::list::export::ExportedPublication;
 use comity_core::reason::Reason;
 
 use crate::agreed_list::AgreedList;

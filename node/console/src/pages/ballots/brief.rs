@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use askama::Template;
 use comity_client::answer::{Ballot, BallotFilter, Consequences, Entry};
 use comity_client::{Tabled, TabledText};
-use comity_core::consolidated_text::{Amendment, ConsolidatedText};
+use comity_core::list::consolidated_text::{Amendment, ConsolidatedText};
 use comity_core::list::{self, EntryId, Motion};
 use comity_core::records::proposal::PublicPart;
 use comity_core::subjects::subject::Slug;

@@ -1,7 +1,7 @@
 //! The open ballots, and which of them were tabled together.
 
 use comity_client::answer::{Ballot, BallotFilter};
-use comity_core::tabled_together::tabled_together;
+use comity_core::list::tabled_together::tabled_together;
 
 use crate::problem::Problem;
 use crate::request_context::RequestContext;

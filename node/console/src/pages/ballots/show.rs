@@ -3,7 +3,7 @@
 use askama::Template;
 use comity_client::answer::{Ballot, BallotState, Consequences, Entry};
 use comity_client::{Coded, TabledText};
-use comity_core::consolidated_text::Amendment;
+use comity_core::list::consolidated_text::Amendment;
 use comity_core::list::{Consequence, Motion};
 use comity_core::records::proposal::PublicPart;
 

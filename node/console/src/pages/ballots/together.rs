@@ -3,7 +3,7 @@
 use askama::Template;
 use comity_client::answer::Ballot;
 use comity_core::Role;
-use comity_core::tabled_together::BallotClass;
+use comity_core::list::tabled_together::BallotClass;
 
 use super::open::{groups, open_ballots};
 use super::read::read;

@@ -5,9 +5,9 @@ mod effects;
 use comity_client::BallotAction;
 use comity_client::answer::{AcknowledgeError, Acknowledged, Ballot, BallotFilter, RequestedSet};
 use comity_core::approvals::approval::ApprovalKind;
+use comity_core::list::tabled_together::BallotClass;
 use comity_core::list::{self, BallotAnswer, BallotId, Command};
 use comity_core::reason::Reason;
-use comity_core::tabled_together::BallotClass;
 
 use super::report;
 use super::selection::{Check, Choose, IDS, Selection, pending, pending_tag};

@@ -2,8 +2,8 @@
 
 use comity_client::answer::{Entry, ProposalStatus};
 use comity_core::Role;
-use comity_core::entry_graph::EndStatus;
 use comity_core::list::EntryId;
+use comity_core::list::entry_graph::EndStatus;
 
 use super::file::CaseFile;
 use crate::parts::Cell;

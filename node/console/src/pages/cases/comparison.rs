@@ -2,7 +2,7 @@
 
 use askama::Template;
 use comity_client::answer::{Entry, ProposalStatus, Record};
-use comity_core::consolidated_text::Amendment;
+use comity_core::list::consolidated_text::Amendment;
 use comity_core::records::document::ReadBody;
 use comity_core::records::proposal::PublicPart;
 

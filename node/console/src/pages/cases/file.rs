@@ -5,8 +5,8 @@ use comity_client::answer::{
     Ballot, BallotState, CaseOutline, DelistingRequest, Entry, ProposalStatus, Record, ReviewReasons, TaskFilter,
     Titles,
 };
-use comity_core::consolidated_text::ConsolidatedText;
 use comity_core::list::CaseId;
+use comity_core::list::consolidated_text::ConsolidatedText;
 use comity_core::reason::Reason;
 use comity_core::records::document::LinkTarget;
 use comity_core::{RecordId, RecordKind, Role};

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use comity_client::answer::{ListedAttack, Record};
 use comity_core::MemberId;
-use comity_core::entry_graph::End;
 use comity_core::list::EntryId;
+use comity_core::list::entry_graph::End;
 use comity_core::records::document::Document;
 use comity_core::subjects::subject::Subject;
 

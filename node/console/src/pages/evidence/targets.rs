@@ -2,7 +2,7 @@
 
 use comity_client::answer::{Entry, Record, RecordFilter, Titles};
 use comity_core::RecordKind;
-use comity_core::entry_graph::EndStatus;
+use comity_core::list::entry_graph::EndStatus;
 use comity_core::records::document::LinkTarget;
 
 use crate::entry_search::{self, CHOICES_MAX};

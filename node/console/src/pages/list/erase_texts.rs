@@ -2,7 +2,7 @@
 
 use comity_client::answer::{Entry, ListStatus};
 use comity_core::Role;
-use comity_core::entry_graph::{EntryGraph, LinkTargetStatus, LinkedText};
+use comity_core::list::entry_graph::{EntryGraph, LinkTargetStatus, LinkedText};
 use comity_core::list::{EntryId, EntryTexts, Motion};
 use comity_core::subjects::subject::Link;
 

@@ -2,8 +2,8 @@
 
 use comity_client::answer::Entry;
 use comity_core::edtf::DateRange;
-use comity_core::entry_graph::{EntryGraph, Held, Tie, ties_on_or_all};
 use comity_core::list::EntryId;
+use comity_core::list::entry_graph::{EntryGraph, Held, Tie, ties_on_or_all};
 use comity_design::{Branch, Picture};
 
 use crate::case::dated;

@@ -3,7 +3,7 @@
 use askama::Template;
 use comity_client::answer::{Entry, ProposalStatus, Record};
 use comity_core::approvals::approval::CautionCode;
-use comity_core::consolidated_text::Amendment;
+use comity_core::list::consolidated_text::Amendment;
 use comity_core::list::{EntryId, Motion};
 use comity_core::records::common_words::{common_words, in_public};
 use futures::future::try_join_all;

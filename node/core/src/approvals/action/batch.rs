@@ -10,7 +10,7 @@ use crate::approvals::action::batch_kind::BatchKind;
 use crate::approvals::action::commands::CommandAction;
 use crate::canonical::Hex32;
 use crate::list::EntryId;
-use crate::tabled_together::BallotClass;
+use crate::list::tabled_together::BallotClass;
 
 /// INVARIANT: it has 1 to [`Self::ITEMS_MAX`] items, all of one kind. It is fixed when it is requested.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -5,9 +5,9 @@ use serde_json::Value;
 
 use crate::approvals::action::Action;
 use crate::canonical::{self, Hex32};
-use crate::consolidated_text::{Amendment, ConsolidatedText, MergerInputs};
 use crate::digest::sha256;
 use crate::erasure::{ErasureResidue, PlannedErasure};
+use crate::list::consolidated_text::{Amendment, ConsolidatedText, MergerInputs};
 use crate::list::{Choice, Measure, Motion};
 use crate::members::member::MemberId;
 use crate::records::document::{Document, Stance};

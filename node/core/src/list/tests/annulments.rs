@@ -1,7 +1,7 @@
 //! Version 4 of the rules: the annulment of a former entry, one beside another ballot, and the erasure of texts.
 
 use super::{ca, de, fr};
-use crate::export::{ListExport, PublishedStatus};
+use crate::list::export::{ListExport, PublishedStatus};
 use crate::list::{
     BallotOutcome, Choice, Delisting, EntryId, EntryStatus, Event, Ground, MootReason, Motion, Procedure, Refusal,
 };

@@ -1,7 +1,7 @@
 //! A member's address for the public: its own command, from version 2 of the rules on.
 
 use super::{ca, de, fr, version_two};
-use crate::export::ListExport;
+use crate::list::export::ListExport;
 use crate::list::{Motion, Refusal};
 use crate::members::contact::Contact;
 use crate::testing::{Depth, Federation, History, Say, Snapshot, member, roster_member};

@@ -92,7 +92,7 @@ fn each_new_key_must_sign() {
     let voters = [fr(), ca(), super::au()];
     history.vote_all(&[fr(), ca()], ballot, Choice::Yes);
     let export = history.export(crate::testing::Depth::Members, &voters);
-    crate::export::ListExport::verify(&export.to_bytes(), &history.federation.genesis).unwrap();
+    crate::list::export::ListExport::verify(&export.to_bytes(), &history.federation.genesis).unwrap();
 }
 
 #[test]
@@ -275,7 +275,7 @@ fn publications_show_the_members_signature_and_never_its_peoples() {
     let voters = history.federation.voters();
     for depth in [crate::testing::Depth::Public, crate::testing::Depth::Members] {
         let export = history.export(depth, &voters);
-        crate::export::ListExport::verify(&export.to_bytes(), &history.federation.genesis).unwrap();
+        crate::list::export::ListExport::verify(&export.to_bytes(), &history.federation.genesis).unwrap();
         for envelope in export.publications.iter().flat_map(|p| &p.evidence) {
             assert_eq!(crate::dsse::Envelope::from_bytes(envelope.as_bytes()).unwrap().signatures.len(), 1);
         }

@@ -11,7 +11,7 @@ use super::attempts::{
 use super::stored_state::check_restored;
 use super::world::{End, World};
 use crate::canonical::Hex32;
-use crate::export::{Known, ListExport, UnprovenExport, in_memory};
+use crate::list::export::{Known, ListExport, UnprovenExport, in_memory};
 use crate::list::{
     Accepted, Authority, BallotState, Choice, EntryStatus, Event, Ground, ListState, Publication, PublishedEvent,
     PublishedProcedure, Refusal, Rejection,

@@ -208,7 +208,7 @@ fn expelled_members_decide_nothing_but_their_earlier_votes_verify() {
     assert_eq!(Snapshot::from(&history.replayed()), history.snapshot());
     let voters = [fr(), de(), ca()];
     let export = history.export(crate::testing::Depth::Members, &voters);
-    crate::export::ListExport::verify(&export.to_bytes(), &history.federation.genesis).unwrap();
+    crate::list::export::ListExport::verify(&export.to_bytes(), &history.federation.genesis).unwrap();
     for motion in [Motion::Suspend { target: au() }, Motion::Readmit { target: au() }, Motion::Expel { target: au() }] {
         assert!(matches!(history.refuse_motion(fr(), motion), Refusal::Standing { .. }));
     }

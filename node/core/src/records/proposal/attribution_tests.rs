@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 
 use super::*;
 use crate::approvals::approval::CautionCode;
-use crate::entry_graph::{EntryGraph, LinkTargetStatus, LinkedText, are_numbered};
+use crate::list::entry_graph::{EntryGraph, LinkTargetStatus, LinkedText, are_numbered};
 use crate::records::common_words::{common_words, in_public};
 use crate::records::document::Document;
 use crate::same_subject::Mention;

@@ -4,7 +4,7 @@ use std::collections::HashSet;
 
 use serde_json::Value;
 
-use crate::entry_graph::EntryGraph;
+use crate::list::entry_graph::EntryGraph;
 use crate::records::proposal::PublicPart;
 use crate::sentences::sentences;
 use crate::subjects::subject::{Link, Subject};
@@ -159,7 +159,7 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::entry_graph::{LinkTargetStatus, LinkedText};
+    use crate::list::entry_graph::{LinkTargetStatus, LinkedText};
 
     fn part(aliases: &[&str], address: &Value, statement: &str) -> PublicPart {
         let aliases = aliases.iter().map(|alias| json!({ "full": alias, "kind": "alias" }));

@@ -4,8 +4,8 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use crate::edtf::DateRange;
-use crate::entry_graph::{End, EndStatus, EntryGraph, Held, Tie, ties_on};
 use crate::list::EntryId;
+use crate::list::entry_graph::{End, EndStatus, EntryGraph, Held, Tie, ties_on};
 
 /// The most rows of a chain.
 const ROWS_MAX: usize = 200;
@@ -157,7 +157,7 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::entry_graph::{LinkTargetStatus, LinkedText};
+    use crate::list::entry_graph::{LinkTargetStatus, LinkedText};
 
     /// The rows, each with its superiors, and whether they are cut. Entry 9 is annulled.
     fn chain(links: &[(usize, &str, usize)], listed: &[usize]) -> (String, bool) {

@@ -1,7 +1,7 @@
 //! The rows for a subject's links. The other end of a new one is found by its name.
 
 use comity_client::answer::Entry;
-use comity_core::entry_graph::{End, Period};
+use comity_core::list::entry_graph::{End, Period};
 use comity_core::subjects::subject::{Link, SourceRecord};
 
 use crate::entry_search::{self, CHOICES_MAX, entry_number};
