@@ -1,9 +1,9 @@
 //! Formats records, public parts and subjects as readable pages.
 
 use comity_client::answer::{Released, ViewDocument};
-use comity_core::designation::Designation;
 use comity_core::edtf::PartialDate;
 use comity_core::list::consolidated_text::ConsolidatedText;
+use comity_core::official::designation::Designation;
 use comity_core::records::document::{Attribution, Collected, CustodyEvent, Document, Purpose, ReadBody, SourcesBody};
 use comity_core::records::marking::Marking;
 use comity_core::records::proposal::{IncidentMention, Proposal, PublicPart, Source, SubjectEvent};

@@ -12,7 +12,7 @@ use std::fs;
 use std::path::PathBuf;
 use std::sync::LazyLock;
 
-use comity_core::designation::Designation;
+use comity_core::official::designation::Designation;
 use comity_import::{Format, Progress, read};
 use libfuzzer_sys::{Corpus, fuzz_target};
 

@@ -15,8 +15,8 @@ use std::borrow::Cow;
 use std::collections::{HashMap, HashSet};
 use std::path::Path;
 
-use comity_core::designation::{Designation, NO_SANCTION};
 use comity_core::edtf::{DateRange, PartialDate};
+use comity_core::official::designation::{Designation, NO_SANCTION};
 use comity_core::subjects::subject::{Identifier, Name, NameKind, NameQuality, Programme, Slug, Subject, SubjectKind};
 
 use self::columns::Columns;

@@ -6,8 +6,8 @@
 mod aliases;
 mod id;
 
-use comity_core::designation::Designation;
 use comity_core::edtf::{DateRange, PartialDate};
+use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::{Craft, Identifier, Name, NameKind, NameQuality, Programme, Subject, SubjectKind};
 
 use crate::dates;

@@ -8,8 +8,8 @@ mod details;
 mod names;
 mod tables;
 
-use comity_core::designation::Designation;
 use comity_core::edtf::{DateRange, PartialDate};
+use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::{Subject, SubjectKind};
 use jiff::civil::Date;
 

@@ -6,8 +6,8 @@
 
 mod details;
 
-use comity_core::designation::Designation;
 use comity_core::edtf::PartialDate;
+use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::{Name, NameKind, NameQuality, Programme, Subject, SubjectKind};
 
 use crate::element::{Element, stated};

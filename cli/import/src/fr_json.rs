@@ -8,8 +8,8 @@ mod numbers;
 mod pays;
 mod references;
 
-use comity_core::designation::Designation;
 use comity_core::edtf::{DateRange, PartialDate};
+use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::{Address, Contact, Name, NameKind, NameQuality, Subject, SubjectKind};
 
 use crate::element::Element;

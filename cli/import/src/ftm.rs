@@ -6,9 +6,9 @@
 mod index;
 mod referents;
 
-use comity_core::designation::Designation;
 use comity_core::edtf::{DateRange, PartialDate};
-use comity_core::ftm::{self, Described, Entity, Sanction};
+use comity_core::official::designation::Designation;
+use comity_core::official::ftm::{self, Described, Entity, Sanction};
 use comity_core::subjects::subject::{Programme, Slug, Subject};
 use jiff::civil::Date;
 

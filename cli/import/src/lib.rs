@@ -57,7 +57,7 @@ mod xml;
 
 use std::path::PathBuf;
 
-use comity_core::designation::Designation;
+use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::Slug;
 
 pub use self::dates::{DayOrder, UnknownDayOrder, typed_date};

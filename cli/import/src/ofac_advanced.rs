@@ -7,8 +7,8 @@ mod names;
 mod references;
 mod words;
 
-use comity_core::designation::Designation;
 use comity_core::edtf::PartialDate;
+use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::{Link, SourceRecord, Subject, SubjectKind};
 
 use self::references::{PARTS, References};

@@ -7,8 +7,8 @@ mod files;
 pub mod sample;
 mod table;
 
-use comity_core::designation::Designation;
 use comity_core::edtf::PartialDate;
+use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::{Address, Craft, NameKind, NameQuality, Slug, SourceRecord, SubjectKind};
 
 use self::files::Files;

@@ -3,8 +3,8 @@
 
 use std::collections::HashSet;
 
-use comity_core::designation::Designation;
 use comity_core::edtf::PartialDate;
+use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::{Address, Link, Name, NameKind, NameQuality, SourceRecord, SubjectKind};
 
 use crate::dates;

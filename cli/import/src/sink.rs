@@ -7,8 +7,8 @@ use std::fmt;
 use std::path::Path;
 
 use comity_core::canonical;
-use comity_core::designation::{self, Designation};
 use comity_core::edtf::PartialDate;
+use comity_core::official::designation::{self, Designation};
 use comity_core::subjects::subject::{Slug, Subject};
 
 use crate::error::ImportError;

@@ -2,7 +2,7 @@
 
 use std::io::Write as _;
 
-use comity_core::designation::Designation;
+use comity_core::official::designation::Designation;
 
 use crate::{Format, Progress, Tally, read};
 

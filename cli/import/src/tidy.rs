@@ -12,7 +12,7 @@ use std::borrow::Cow;
 use std::collections::HashMap;
 use std::mem;
 
-use comity_core::designation::Designation;
+use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::{
     Address, Identifier, Name, NameKind, NameQuality, Subject, SubjectKind, is_filler, is_rounded,
 };

@@ -11,8 +11,8 @@ mod remarks;
 
 use std::collections::HashSet;
 
-use comity_core::designation::Designation;
 use comity_core::edtf::{DateRange, PartialDate};
+use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::{
     Address, Name, NameKind, NameQuality, Programme, SourceRecord, Subject, SubjectKind,
 };

@@ -3,8 +3,8 @@
 //! Names are tokens in order, not surnames and given names. An empty element means "unknown". Older files have several
 //! names in one alias.
 
-use comity_core::designation::Designation;
 use comity_core::edtf::{DateRange, PartialDate};
+use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::{
     Address, Identifier, Name, NameKind, NameQuality, Programme, Subject, SubjectKind,
 };

@@ -9,8 +9,8 @@ mod row;
 
 use std::path::{Path, PathBuf};
 
-use comity_core::designation::Designation;
 use comity_core::edtf::PartialDate;
+use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::SourceRecord;
 use jiff::civil::Date;
 

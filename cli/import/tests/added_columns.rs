@@ -1,6 +1,6 @@
 //! A column that is not the authority's is left out of an import, and read for a screening.
 
-use comity_core::designation::Designation;
+use comity_core::official::designation::Designation;
 use comity_import::{Format, Hints, ImportError, Progress, Tally, read_with};
 
 /// Each format that is a table, with its header and one row.

@@ -4,9 +4,9 @@
 
 use std::path::PathBuf;
 
-use comity_core::designation::Designation;
-use comity_core::same_subject::{Groups, Profile};
-use comity_core::scope::Scope;
+use comity_core::official::designation::Designation;
+use comity_core::official::same_subject::{Groups, Profile};
+use comity_core::official::scope::Scope;
 use comity_import::{Format, Hints, Progress, read_with};
 use comity_testkit::{Need, list_encoding, need};
 

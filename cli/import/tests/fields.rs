@@ -9,7 +9,7 @@ use std::io::Read as _;
 use std::path::{Path, PathBuf};
 
 use calamine::{Reader as _, Xlsx, open_workbook};
-use comity_core::designation::Designation;
+use comity_core::official::designation::Designation;
 use comity_import::{Format, Progress, read};
 use comity_testkit::{Need, list_encoding, need};
 use quick_xml::events::{BytesStart, Event};

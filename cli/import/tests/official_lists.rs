@@ -7,7 +7,7 @@ use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
 use calamine::{Data, Reader as _, Xlsx, open_workbook};
-use comity_core::designation::Designation;
+use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::NameQuality;
 use comity_import::{Format, Hints, Progress, Tally, read_with};
 use comity_testkit::{Need, list_encoding, need};

@@ -6,12 +6,12 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use comity_core::Tier;
-use comity_core::citation::citation;
-use comity_core::designation::Designation;
-use comity_core::gaps::draft;
+use comity_core::official::citation::citation;
+use comity_core::official::designation::Designation;
+use comity_core::official::gaps::draft;
+use comity_core::official::same_subject::{Groups, Profile};
+use comity_core::official::scope::Scope;
 use comity_core::records::marking::Marking;
-use comity_core::same_subject::{Groups, Profile};
-use comity_core::scope::Scope;
 use comity_import::{Format, Hints, Progress, read_with};
 use comity_testkit::{Need, list_encoding, need};
 

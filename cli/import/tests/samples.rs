@@ -8,7 +8,7 @@ mod pack;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use comity_core::designation::Designation;
+use comity_core::official::designation::Designation;
 use comity_import::{Format, ImportError, Progress, Tally, read};
 
 /// The files of a format's sample, with their names.

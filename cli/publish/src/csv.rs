@@ -91,7 +91,7 @@ fn cells(proven: &Proven, standing: &Standing<'_>, now: Timestamp) -> [String; C
     let imposed = standing.in_force(now).map(|(member, measure, _)| format!("{member}-{}", measure.programme));
     [
         standing.id.to_string(),
-        comity_core::ftm::schema_of(subject.kind).to_owned(),
+        comity_core::official::ftm::schema_of(subject.kind).to_owned(),
         guarded(subject.primary_name()),
         joined(names),
         joined(dates.map(|date| date.to_string().trim_end_matches('~').to_owned())),

@@ -2,8 +2,8 @@
 
 use std::io::{self, Write};
 
-use comity_core::ftm::Entity;
 use comity_core::list::EntryId;
+use comity_core::official::ftm::Entity;
 use serde::Serialize;
 
 use crate::ftm::entities;

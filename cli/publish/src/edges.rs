@@ -3,8 +3,8 @@
 use std::io::{self, Write};
 
 use comity_core::csv::{guarded, row};
-use comity_core::ftm::{self, Entity};
 use comity_core::list::entry_graph::{EndStatus, Relation};
+use comity_core::official::ftm::{self, Entity};
 use comity_core::records::document::DocumentVersion;
 use comity_core::subjects::subject::Link;
 

@@ -3,7 +3,7 @@
 use std::io;
 
 use comity_core::Timestamp;
-use comity_core::ftm::{self, Entity, ForgedDocuments};
+use comity_core::official::ftm::{self, Entity, ForgedDocuments};
 
 use crate::agreement::not_objecting;
 use crate::edges;

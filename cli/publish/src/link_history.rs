@@ -8,9 +8,10 @@ use comity_core::list::consolidated_text::ConsolidatedText;
 use comity_core::list::entry_graph::only_holder;
 use comity_core::list::export::{PublicEntry, PublicList};
 use comity_core::list::{EntryId, Mergers, PublishedEvent};
+use comity_core::official::ftm;
 use comity_core::records::proposal::PublicPart;
+use comity_core::sha256;
 use comity_core::subjects::subject::{Link, SourceRecord, SubjectKind};
-use comity_core::{ftm, sha256};
 
 use crate::edition::Edition;
 

@@ -5,8 +5,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use askama::Template;
-use comity_core::designation::Designation;
 use comity_core::edtf::DateRange;
+use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::{Identifier, Programme, SubjectKind};
 use comity_names::ANY_KIND;
 

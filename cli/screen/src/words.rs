@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::citation::{citation, list_name, official_number};
 use comity_core::list::export::KnownAs;
+use comity_core::official::citation::{citation, list_name, official_number};
 use comity_core::subjects::subject::{CountryCode, Name, Slug, SourceRecord, state_name};
 use comity_core::{MemberId, counted};
 use comity_import::Unread;

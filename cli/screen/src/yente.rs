@@ -7,7 +7,7 @@ mod request;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::ftm;
+use comity_core::official::ftm;
 use comity_names::{MATCHER_VERSION, NotChecked, Reason};
 use serde_json::{Map, Value, json};
 

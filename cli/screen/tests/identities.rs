@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use std::convert::Infallible;
 
 use comity_core::Timestamp;
-use comity_core::designation::Designation;
 use comity_core::edtf::DateRange;
+use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::{NameQuality, SubjectKind};
 use comity_import::{Hints, Progress, read_with};
 use comity_names::{Customer, DEFAULT_MIN_SCORE};

@@ -5,8 +5,8 @@
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
-use comity_core::designation::Designation;
-use comity_core::same_subject::{Candidate, Decision, Group, Groups, Profile};
+use comity_core::official::designation::Designation;
+use comity_core::official::same_subject::{Candidate, Decision, Group, Groups, Profile};
 use comity_import::{Format, Hints, Progress, read_with};
 use comity_names::{IndexedList, KeptPairs, NameIndex};
 use comity_testkit::{Need, list_encoding, need};

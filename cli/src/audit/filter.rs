@@ -10,7 +10,7 @@ use comity_client::accesses::AccessFilter;
 use comity_core::access::Outcome;
 use comity_core::access::certificate::{KEY_PREFIX, SERIAL_PREFIX};
 use comity_core::canonical::Hex32;
-use comity_core::gaps::GapId;
+use comity_core::official::gaps::GapId;
 use comity_core::subjects::subject::Slug;
 use comity_core::{MemberId, Role, SpiffeId};
 use comity_identity::revocation::Serial;

@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 
 use clap::{ArgGroup, Args};
 use comity_client::answer::Draft;
-use comity_core::gaps::{common_grounds, with_statement};
 use comity_core::list::EntryId;
+use comity_core::official::gaps::{common_grounds, with_statement};
 use comity_core::records::proposal::{Involvement, Proposal};
 use comity_offline::failure::Failure;
 use comity_offline::page::clean;

@@ -4,7 +4,7 @@ use comity_client::GapStep;
 use comity_client::answer::{Drafted, Gap};
 use comity_client::wire::text_or_empty;
 use comity_core::MemberId;
-use comity_core::gaps::{GapKind, Remedy};
+use comity_core::official::gaps::{GapKind, Remedy};
 
 use super::incomplete::quoted;
 

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use comity_client::answer::GapJudgement;
 use comity_core::counted;
-use comity_core::gaps::GapId;
+use comity_core::official::gaps::GapId;
 use comity_offline::failure::Failure;
 use comity_offline::page::table;
 use serde::Serialize;

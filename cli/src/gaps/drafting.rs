@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use comity_client::answer::{GapDraft, GapDrafts, GapFilter, Gaps, NewDraft};
 use comity_client::{GapStep, Node};
-use comity_core::gaps::{GapId, GapKind, GivenParts};
+use comity_core::official::gaps::{GapId, GapKind, GivenParts};
 use comity_core::records::marking::Marking;
 use comity_core::{Violations, counted};
 use comity_offline::failure::Failure;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use comity_client::answer::{GapFilter, IncompleteMeasure};
-use comity_core::gaps::{GivenParts, MissingParts};
+use comity_core::official::gaps::{GivenParts, MissingParts};
 use comity_offline::page::one_line;
 
 /// The missing parts, by the names of a measure's fields.

@@ -4,8 +4,8 @@ use clap::Args;
 use comity_client::answer::GapFilter;
 use comity_core::MemberId;
 use comity_core::edtf::PartialDate;
-use comity_core::gaps::{GapId, GapKind, GivenParts};
 use comity_core::list::EntryId;
+use comity_core::official::gaps::{GapId, GapKind, GivenParts};
 use comity_core::subjects::subject::Slug;
 
 use crate::marking::MarkingOptions;

@@ -221,7 +221,7 @@ impl GapView {
 mod tests {
     use clap::CommandFactory as _;
     use comity_client::Coded;
-    use comity_core::gaps::{GapKind, Remedy};
+    use comity_core::official::gaps::{GapKind, Remedy};
 
     use super::*;
     use crate::command_line::CommandLine;

@@ -7,7 +7,7 @@ use comity_client::Node;
 use comity_client::answer::ScopeVersion;
 use comity_client::wire::text_or_empty;
 use comity_core::counted;
-use comity_core::scope::{Concern, Exclude, Include, Preview, Scope};
+use comity_core::official::scope::{Concern, Exclude, Include, Preview, Scope};
 use comity_core::subjects::subject::SourceRecord;
 use comity_import::text;
 use comity_offline::failure::Failure;
@@ -263,8 +263,8 @@ struct HistoryView {
 
 #[cfg(test)]
 mod tests {
-    use comity_core::designation::Designation;
-    use comity_core::same_subject::{Groups, Profile};
+    use comity_core::official::designation::Designation;
+    use comity_core::official::same_subject::{Groups, Profile};
     use serde_json::json;
 
     use super::*;

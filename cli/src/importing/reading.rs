@@ -4,7 +4,7 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
-use comity_core::designation::Designation;
+use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::Slug;
 use comity_import::{Format, Hints, ImportError, Progress, Stopped, Tally};
 use comity_offline::exit::Exit;

@@ -1,8 +1,8 @@
 //! `comity import show` and `comity import FORMAT --record`: one subject's record on an official list.
 
 use comity_client::answer::ImportedRecord;
-use comity_core::designation::Designation;
-use comity_core::gaps;
+use comity_core::official::designation::Designation;
+use comity_core::official::gaps;
 use comity_core::records::document::Document;
 use comity_core::records::marking::Marking;
 use comity_core::subjects::subject::SourceRecord;

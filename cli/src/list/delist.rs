@@ -3,8 +3,8 @@
 use clap::{ArgGroup, Args};
 use comity_client::Node;
 use comity_client::answer::{Ballot, BallotFilter, Entry, GapFilter, Gaps, RequestedSet};
-use comity_core::gaps::GapKind;
 use comity_core::list::{BallotOutcome, EntryId, Ground, Motion};
+use comity_core::official::gaps::GapKind;
 use comity_offline::failure::Failure;
 use comity_offline::page::one_line;
 

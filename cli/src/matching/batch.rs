@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use comity_client::answer::{Candidate, CandidateSupport, MatchPair, MatchPairResult};
-use comity_core::same_subject::DECISION_SET_MAX;
+use comity_core::official::same_subject::DECISION_SET_MAX;
 use comity_core::subjects::subject::SourceRecord;
 use comity_offline::failure::Failure;
 use comity_offline::page::{Style, table};

@@ -2,8 +2,8 @@
 
 use comity_client::Node;
 use comity_client::answer::{MatchPair, MatchPairOutcome, MatchPairResult, MixedText};
+use comity_core::official::same_subject::DECISION_SET_MAX;
 use comity_core::records::document::LinkTarget;
-use comity_core::same_subject::DECISION_SET_MAX;
 use comity_core::subjects::subject::SourceRecord;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;

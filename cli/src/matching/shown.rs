@@ -3,7 +3,7 @@
 use clap::Args;
 use comity_client::Node;
 use comity_client::answer::{MatchPair, MatchPairOutcome, MatchPairResult};
-use comity_core::same_subject::DECISION_SET_MAX;
+use comity_core::official::same_subject::DECISION_SET_MAX;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use comity_offline::output::Format;

@@ -7,7 +7,7 @@ use clap::Args;
 use comity_client::Node;
 use comity_client::answer::{MatchPair, MatchPairResult, MatchedSubject, ScopeVersion};
 use comity_core::MemberId;
-use comity_core::scope::{Concern, Scope};
+use comity_core::official::scope::{Concern, Scope};
 use comity_core::subjects::subject::SourceRecord;
 use comity_offline::failure::Failure;
 use comity_offline::page::table;

@@ -26,8 +26,8 @@ mod ticking;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use comity_core::gaps::GapKind;
 use comity_core::list::CaseId;
+use comity_core::official::gaps::GapKind;
 use comity_core::task::{Incomplete, TaskSource, Tick};
 use comity_core::{KnownSync, Role, SpiffeId};
 use comity_store::markings::HiddenMarkings;

@@ -3,8 +3,8 @@
 use std::collections::HashMap;
 
 use comity_core::MemberId;
-use comity_core::gaps::{GapKind, MissingDetail, Remedy};
 use comity_core::list::EntryId;
+use comity_core::official::gaps::{GapKind, MissingDetail, Remedy};
 use comity_core::subjects::subject::SourceRecord;
 
 use crate::answer::{Candidate, Gap, Snapshot};

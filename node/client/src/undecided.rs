@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::gaps::GapKind;
+use comity_core::official::gaps::GapKind;
 use comity_core::subjects::subject::SourceRecord;
 
 use crate::answer::{Candidate, Gap};

@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 
 use comity_client::answer::{Entry, ImportedRecord};
-use comity_core::designation::Designation;
 use comity_core::edtf::DateRange;
 use comity_core::list::Motion;
+use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::SourceRecord;
 use comity_core::word_runs::between_spaces;
 

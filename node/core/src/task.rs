@@ -9,9 +9,9 @@ use jiff::civil::Date;
 
 use crate::access::certificate::Port;
 use crate::code::Code as _;
-use crate::gaps::GapKind;
 use crate::list::{BallotId, EntryId, Measure, Motion};
 use crate::members::party_group::GroupName;
+use crate::official::gaps::GapKind;
 use crate::quarter::Quarter;
 use crate::sharing::dossier::DossierChange;
 use crate::sharing::no_access::NoAccess;

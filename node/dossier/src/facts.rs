@@ -1,12 +1,12 @@
 //! The labelled values of a subject and of an exhibit, in English.
 
-use comity_core::citation::{citation, official_number};
 use comity_core::code::ToArgument;
 use comity_core::edtf::PartialDate;
 use comity_core::list::Measure;
 use comity_core::list::consolidated_text::{Detail, MergedDetail};
 use comity_core::list::entry_graph::Tie;
 use comity_core::members::contact::Contact;
+use comity_core::official::citation::{citation, official_number};
 use comity_core::records::document::{CustodyEvent, ReadBody, SourcesBody};
 use comity_core::records::marking::Handling;
 use comity_core::records::proposal::{Involvement, PublicPart, Reliability, SubjectEvent};

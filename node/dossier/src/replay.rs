@@ -7,7 +7,7 @@ use comity_core::list::consolidated_text::{ConsolidatedText, FollowedText};
 use comity_core::list::entry_graph::{EntryGraph, LinkTargetStatus, LinkedText, Tie};
 use comity_core::list::{AttachedMeasure, EntryId, PublishedEvent};
 use comity_core::members::contact::Contact;
-use comity_core::same_subject::Profile;
+use comity_core::official::same_subject::Profile;
 use comity_core::{MemberId, Timestamp};
 
 use crate::facts::{Facts, addresses, measure_row};

@@ -10,7 +10,7 @@ use comity_core::list::export::{
 };
 use comity_core::members::genesis::Genesis;
 use comity_core::members::roster::MemberStatus;
-use comity_core::same_subject::Profile;
+use comity_core::official::same_subject::Profile;
 use comity_core::{MemberId, sha256};
 
 use crate::changes::{Change, Given};

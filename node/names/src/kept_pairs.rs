@@ -4,7 +4,7 @@ use std::borrow::Cow;
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use comity_core::same_subject::{Candidate, Candidates, Group, Groups, NamePair, Profile};
+use comity_core::official::same_subject::{Candidate, Candidates, Group, Groups, NamePair, Profile};
 
 use crate::listed::NameIndex;
 use crate::pairs::{SearchCache, Sought};
@@ -121,7 +121,7 @@ impl KeptPairs {
 
 #[cfg(test)]
 mod tests {
-    use comity_core::same_subject::Decision;
+    use comity_core::official::same_subject::Decision;
     use proptest::collection::vec;
     use proptest::prelude::*;
     use serde_json::json;

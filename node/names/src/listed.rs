@@ -6,8 +6,8 @@ use std::hash::BuildHasher as _;
 use std::ops::Range;
 use std::sync::{Arc, OnceLock};
 
-use comity_core::designation::Designation;
 use comity_core::edtf::PartialDate;
+use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::{Identifier, NameKind, Subject, SubjectKind};
 use rustc_hash::FxBuildHasher;
 

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use comity_core::same_subject::{Candidate, Candidates, Group, Groups, NamePair, Profile, SimilarNames};
+use comity_core::official::same_subject::{Candidate, Candidates, Group, Groups, NamePair, Profile, SimilarNames};
 use comity_core::subjects::subject::SubjectKind;
 
 use crate::comparison::{Comparison, SCORE_AT_ALLOWANCE};

@@ -8,7 +8,7 @@ mod types;
 use std::collections::BTreeMap;
 
 use comity_core::Timestamp;
-use comity_core::designation::Designation;
+use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::{Slug, SourceRecord};
 
 pub use import::Import;

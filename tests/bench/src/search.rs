@@ -9,7 +9,7 @@ use comity_bench::measure::{Measurement, micros};
 use comity_bench::process::{COMMAND, WatchedProcess};
 use comity_bench::report::{Row, note};
 use comity_core::Role;
-use comity_core::designation::Designation;
+use comity_core::official::designation::Designation;
 use comity_demo::federation::Federation;
 use comity_import::{Format, Progress};
 use comity_store::official::NewSnapshot;

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use crate::support::Setup;
 use comity_cli::Exit;
 use comity_core::Role::{Approver, Operator};
-use comity_core::designation::Designation;
+use comity_core::official::designation::Designation;
 use comity_import::{Format, Progress};
 use comity_testkit::{Need, need};
 use serde_json::{Value, json};

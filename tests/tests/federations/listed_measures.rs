@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use comity_core::Violations;
-use comity_core::designation::Designation;
-use comity_core::gaps::{GivenParts, ListedMeasure};
 use comity_core::list::Measure;
+use comity_core::official::designation::Designation;
+use comity_core::official::gaps::{GivenParts, ListedMeasure};
 use comity_import::{Format, Progress};
 use comity_testkit::{Need, need};
 

@@ -6,7 +6,7 @@ use std::path::Path;
 
 use crate::support::Setup;
 use comity_core::Role;
-use comity_core::designation::Designation;
+use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::Subject;
 use comity_import::{Format, Progress};
 use comity_testkit::{Need, need};

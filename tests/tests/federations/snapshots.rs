@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use crate::support::Setup;
 use comity_core::Role::Operator;
-use comity_core::designation::Designation;
+use comity_core::official::designation::Designation;
 use comity_import::{Format, Progress};
 use comity_testkit::{Need, need};
 

@@ -2,8 +2,8 @@
 //!
 //! Another name or another date of birth alone shows nothing: aliases have dates of their own, and some are marked as primary.
 
-use comity_core::designation::Designation;
-use comity_core::same_subject::Profile;
+use comity_core::official::designation::Designation;
+use comity_core::official::same_subject::Profile;
 use comity_core::subjects::subject::SubjectKind;
 
 use crate::workbook::Row;

@@ -1,6 +1,6 @@
 //! Tests the special cases of Australia's list on invented records.
 
-use comity_core::designation::{Designation, NO_SANCTION};
+use comity_core::official::designation::{Designation, NO_SANCTION};
 use comity_core::subjects::subject::{NameKind, NameQuality};
 
 use crate::testing::{identifiers, import, shown};

@@ -1,6 +1,6 @@
 //! Tests the published layout on invented records.
 
-use comity_core::designation::Designation;
+use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::NameKind;
 use serde_json::{Value, json};
 

@@ -6,7 +6,7 @@ use std::hash::BuildHasher as _;
 use std::io::{self, BufRead, BufReader, Read as _, Seek as _, SeekFrom};
 use std::path::{Path, PathBuf};
 
-use comity_core::ftm::{self, Entity};
+use comity_core::official::ftm::{self, Entity};
 use comity_system::fs::{File, temporary_file};
 
 use super::referents;

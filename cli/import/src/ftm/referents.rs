@@ -1,6 +1,6 @@
 //! The records of official lists that OpenSanctions names in its ids: `ofac-9352`, `gb-fcdo-syr0027`.
 
-use comity_core::ftm::Entity;
+use comity_core::official::ftm::Entity;
 use comity_core::subjects::subject::SourceRecord;
 
 use crate::source::record_of;

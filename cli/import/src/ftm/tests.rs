@@ -2,7 +2,7 @@
 
 use std::io::Write as _;
 
-use comity_core::designation::Designation;
+use comity_core::official::designation::Designation;
 use serde_json::{Value, json};
 
 use crate::Tally;
@@ -256,7 +256,7 @@ fn each_end_of_a_published_edge_gets_the_relation_in_its_own_direction() {
         ["successor_of", "predecessor_of"],
         ["feeds", "linked_to"],
     ] {
-        let edge = comity_core::ftm::edge(8, "e".into(), ("p-1", kind), relations[0], ("p-2", Some(kind)));
+        let edge = comity_core::official::ftm::edge(8, "e".into(), ("p-1", kind), relations[0], ("p-2", Some(kind)));
         let (all, _) =
             list(&[person("p-1", "Ali Sample", true), json!(edge), person("p-2", "Other Sample", true)]).unwrap();
         assert_eq!([0, 1].map(|at| all[at].subject.links[0].relation.as_str()), relations);

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use comity_core::designation::Designation;
+use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::Subject;
 
 use crate::{Format, ImportError, Progress, Tally, read};

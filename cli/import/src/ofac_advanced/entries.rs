@@ -1,7 +1,7 @@
 //! The measures on a party, with their dates and legal basis.
 
-use comity_core::designation::Designation;
 use comity_core::edtf::PartialDate;
+use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::{Programme, Slug};
 
 use super::dates::point;

@@ -1,6 +1,6 @@
 //! Applies a row to the draft that an earlier import made of it.
 
-use comity_core::gaps::{common_grounds, with_statement};
+use comity_core::official::gaps::{common_grounds, with_statement};
 use comity_core::records::proposal::Proposal;
 use comity_core::subjects::subject::{Address, Identifier, Name, NameKind};
 

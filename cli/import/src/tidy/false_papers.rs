@@ -1,7 +1,7 @@
 //! Documents that their list calls false: `false Indonesian passport number S335026`. Somebody else with that number is not the same
 //! person.
 
-use comity_core::designation::Designation;
+use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::{FALSE_SCHEME, Identifier, SubjectKind};
 
 use super::mention::Mention;

@@ -5,8 +5,8 @@
 
 use std::ops::Range;
 
-use comity_core::designation::Designation;
 use comity_core::edtf::PartialDate;
+use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::{CountryCode, Identifier, NOTED_SCHEME, Subject, is_filler, is_rounded};
 
 use crate::label::Label;

@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use comity_core::designation::Designation;
 use comity_core::edtf::DateRange;
+use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::{
     Address, Contact, Craft, Identifier, Link, Name, NameKind, NameQuality, Programme, Slug, Subject, SubjectKind,
 };

@@ -1,7 +1,7 @@
 //! Reads a subject from its rows.
 
-use comity_core::designation::Designation;
 use comity_core::edtf::{DateRange, PartialDate};
+use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::{Address, Craft, NameKind, NameQuality, Programme, SourceRecord, SubjectKind};
 use jiff::civil::Date;
 

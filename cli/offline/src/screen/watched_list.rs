@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use comity_core::Timestamp;
-use comity_core::designation::LostSource;
+use comity_core::official::designation::LostSource;
 use comity_publish::{INDEX, Proven};
 use comity_screen::{Content, FileTimes, List, ListFile, ListFormat, has_dwindled};
 

@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::Timestamp;
-use comity_core::citation::{KnownList, official_number};
 use comity_core::list::PublishedEvent;
 use comity_core::list::consolidated_text::ConsolidatedText;
 use comity_core::list::export::PublicEntry;
+use comity_core::official::citation::{KnownList, official_number};
 use comity_core::subjects::subject::{SourceRecord, Subject};
 
 use super::facts::{Fact, Facts, Value};

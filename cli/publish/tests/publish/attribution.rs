@@ -3,8 +3,8 @@
 use std::path::Path;
 use std::process::Command;
 
-use comity_core::ftm::{self, Entity};
 use comity_core::list::{EntryId, Ground};
+use comity_core::official::ftm::{self, Entity};
 use comity_testkit::{Need, need};
 use serde_json::{Value, json};
 

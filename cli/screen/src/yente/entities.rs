@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::ftm::{self, Entity};
+use comity_core::official::ftm::{self, Entity};
 use comity_core::subjects::subject::{SourceRecord, Subject};
 use serde_json::{Map, Value, json};
 

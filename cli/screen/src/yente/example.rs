@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use comity_core::ftm;
+use comity_core::official::ftm;
 use comity_core::subjects::subject::CountryCode;
 use comity_import::{Grid, spreadsheet};
 use comity_names::Customer;

@@ -7,9 +7,9 @@ use std::str::FromStr;
 use comity_app::{
     ComparedMeasure, Drafted, Drafting, GapDraft, GapDrafts, GapFilter, GapJudged, IncompleteMeasure, ScopeVersion,
 };
-use comity_core::gaps::{Gap, GivenParts};
+use comity_core::official::gaps::{Gap, GivenParts};
+use comity_core::official::scope::{Preview, RulePreview};
 use comity_core::records::marking::Marking;
-use comity_core::scope::{Preview, RulePreview};
 use comity_core::{FieldProblem, Violations, canonical};
 use comity_names::NameSearch;
 use comity_proto::v1;

@@ -1,7 +1,7 @@
 //! Matched subjects, and candidates for a match.
 
 use comity_app::{MatchedSubject, NamedCandidate};
-use comity_core::same_subject::Support;
+use comity_core::official::same_subject::Support;
 use comity_proto::v1;
 
 pub(crate) fn candidate(named: NamedCandidate) -> v1::Candidate {

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use comity_app::{ComparedMeasure, GapJudged, Node};
 use comity_core::access::{AccessRecord, AccessedResource};
-use comity_core::gaps::{Gap, GapId, GapKind};
+use comity_core::official::gaps::{Gap, GapId, GapKind};
 use comity_core::subjects::subject::Programme;
 use comity_core::{FieldProblem, Violations, canonical};
 use comity_proto::v1;

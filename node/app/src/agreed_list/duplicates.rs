@@ -3,7 +3,7 @@
 use std::collections::{BTreeSet, HashMap};
 
 use comity_core::list::EntryId;
-use comity_core::same_subject::{Groups, Profile, Support};
+use comity_core::official::same_subject::{Groups, Profile, Support};
 use comity_core::subjects::subject::SourceRecord;
 
 /// The pairs with a common record or number, or with like names and more in common. The older entry is the first.

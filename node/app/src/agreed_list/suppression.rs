@@ -2,8 +2,8 @@
 
 use comity_core::canonical;
 use comity_core::list::{EntryId, PublicText};
+use comity_core::official::same_subject::{SubjectDigests, SuppressionList};
 use comity_core::records::proposal::PublicPart;
-use comity_core::same_subject::{SubjectDigests, SuppressionList};
 use comity_store::notes::{NoteKind, StoredNote};
 
 use crate::agreed_list::AgreedList;

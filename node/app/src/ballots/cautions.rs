@@ -4,15 +4,15 @@ use std::collections::BTreeMap;
 
 use comity_core::approvals::action::{Action, CommandAction};
 use comity_core::approvals::approval::CautionCode;
-use comity_core::gaps::GapId;
 use comity_core::list::annulment::annulled_origins;
 use comity_core::list::consolidated_text::Amendment;
 use comity_core::list::{Choice, Delisting, EntryId, ListState, Measure, Motion};
+use comity_core::official::gaps::GapId;
+use comity_core::official::same_subject::Profile;
 use comity_core::reason::Reason;
 use comity_core::records::common_words::{common_words, in_public};
 use comity_core::records::proposal::lost::Parts;
 use comity_core::records::proposal::{Proposal, PublicPart};
-use comity_core::same_subject::Profile;
 use comity_core::subjects::attack::KnownAttacks;
 use comity_core::subjects::subject::SourceRecord;
 use comity_core::{RecordId, SpiffeId};

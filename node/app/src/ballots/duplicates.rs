@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, HashMap};
 
 use comity_core::approvals::approval::CautionCode;
-use comity_core::same_subject::{Group, Groups, Profile};
+use comity_core::official::same_subject::{Group, Groups, Profile};
 use comity_core::subjects::subject::SourceRecord;
 
 /// The most duplicates that are reported for one item.

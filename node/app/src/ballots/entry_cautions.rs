@@ -5,9 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use comity_core::SpiffeId;
 use comity_core::approvals::action::CommandAction;
 use comity_core::approvals::approval::CautionCode;
-use comity_core::gaps::GapKind;
 use comity_core::list::tabled_together::BallotClass;
 use comity_core::list::{BallotId, Choice, EntryId, Ground, ListState, Motion};
+use comity_core::official::gaps::GapKind;
 
 use crate::ballots::Ballots;
 use crate::ballots::batch_items::entry_of;

@@ -4,8 +4,8 @@ use std::fmt;
 
 use comity_core::RecordId;
 use comity_core::list::Motion;
+use comity_core::official::same_subject::{Groups, Profile};
 use comity_core::records::proposal::PublicPart;
-use comity_core::same_subject::{Groups, Profile};
 use comity_core::subjects::subject::{Slug, SourceRecord};
 
 use crate::ballots::Ballots;

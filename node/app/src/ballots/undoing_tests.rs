@@ -1,8 +1,8 @@
 //! Routine work does not undo what the members have decided.
 
 use comity_core::approvals::approval::CautionCode;
-use comity_core::gaps::{Gap, GapKind};
 use comity_core::list::{CaseId, Choice, EntryId, Ground, Measure};
+use comity_core::official::gaps::{Gap, GapKind};
 use comity_core::reason::Reason;
 use comity_core::testing::member;
 use comity_core::{Marking, RecordId, RecordKind, SpiffeId, Tier};

@@ -4,8 +4,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::designation::Designation;
-use comity_core::gaps::{Gap, GapId, GapKind, Remedy};
+use comity_core::official::designation::Designation;
+use comity_core::official::gaps::{Gap, GapId, GapKind, Remedy};
 use comity_core::subjects::subject::SourceRecord;
 use comity_core::{SpiffeId, Timestamp};
 use comity_store::notes::NoteKind;

@@ -3,8 +3,8 @@
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 use comity_core::RecordId;
-use comity_core::gaps::{GapId, ListedMeasure, MissingParts};
 use comity_core::list::{EntryId, Measure};
+use comity_core::official::gaps::{GapId, ListedMeasure, MissingParts};
 
 use crate::approvals::view::ApprovalView;
 

@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use comity_core::approvals::approval::CautionCode;
-use comity_core::designation::Designation;
-use comity_core::gaps::{Gap, GapKind, GivenParts, Remedy, draft};
 use comity_core::list::{EntryId, Ground, Measure, Motion};
+use comity_core::official::designation::Designation;
+use comity_core::official::gaps::{Gap, GapKind, GivenParts, Remedy, draft};
 use comity_core::records::proposal::{Involvement, Proposal, PublicPart};
 use comity_core::subjects::subject::Subject;
 use comity_core::testing::{member, tries};
@@ -152,7 +152,7 @@ pub(super) async fn table_text(node: &TestNode, part: PublicPart, amends: Option
 
 pub(super) fn drafted_text(record: &Designation) -> PublicPart {
     let mut part = draft(std::slice::from_ref(record), official(), comity_system::now()).unwrap().public_part();
-    part.statement_of_case = comity_core::gaps::with_statement(&part.statement_of_case, "We agree.");
+    part.statement_of_case = comity_core::official::gaps::with_statement(&part.statement_of_case, "We agree.");
     part.involvement.insert(Involvement::Produces);
     part
 }

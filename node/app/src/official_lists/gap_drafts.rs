@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use comity_core::Violations;
-use comity_core::gaps::{Gap, GapKind, GivenParts, Remedy};
+use comity_core::official::gaps::{Gap, GapKind, GivenParts, Remedy};
 use comity_core::records::marking::Marking;
 
 use crate::action::Author;

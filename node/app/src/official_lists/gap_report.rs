@@ -1,7 +1,7 @@
 //! The gap report: the gaps that a person asks for, each with its open draft.
 
 use comity_core::SpiffeId;
-use comity_core::gaps::Gap;
+use comity_core::official::gaps::Gap;
 
 use crate::boxed::boxed;
 use crate::error::AppError;

@@ -4,10 +4,10 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::designation::Designation;
-use comity_core::gaps::{Contributor, Gap, GapId, GapKind, Report, Survey, close_reviewed, duplicate_entry};
 use comity_core::list::{Entry, EntryId, Motion};
-use comity_core::same_subject::Group;
+use comity_core::official::designation::Designation;
+use comity_core::official::gaps::{Contributor, Gap, GapId, GapKind, Report, Survey, close_reviewed, duplicate_entry};
+use comity_core::official::same_subject::Group;
 use comity_core::subjects::subject::{SourceRecord, SubjectKind};
 use comity_core::{MemberId, SpiffeId, Timestamp};
 use comity_names::NameSearch;

@@ -2,7 +2,7 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
-use comity_core::same_subject::Decision;
+use comity_core::official::same_subject::Decision;
 use comity_core::subjects::subject::SourceRecord;
 use comity_core::{SpiffeId, Timestamp, canonical};
 use comity_store::notes::{NoteKind, StoredNote};

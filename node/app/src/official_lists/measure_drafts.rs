@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use comity_core::approvals::action::{Action, BatchAction, CommandAction};
-use comity_core::gaps::{Gap, GivenParts, ListedMeasure};
 use comity_core::list::{CommandId, EntryId, Measure, MeasureId};
+use comity_core::official::gaps::{Gap, GivenParts, ListedMeasure};
 
 use crate::action::{ApprovalRequest, Author};
 use crate::approvals::view::ApprovalView;

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use comity_core::SpiffeId;
-use comity_core::gaps::{Gap, GapId, GapKind, ListedMeasure, MissingDetail, Move, Pairing};
 use comity_core::list::{EntryId, Measure};
+use comity_core::official::gaps::{Gap, GapId, GapKind, ListedMeasure, MissingDetail, Move, Pairing};
 
 use crate::boxed::boxed;
 use crate::error::AppError;

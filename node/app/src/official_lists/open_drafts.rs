@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::approvals::action::CommandAction;
-use comity_core::gaps::{Gap, GapId, GapKind, Remedy};
 use comity_core::list::{BallotState, EntryId};
+use comity_core::official::gaps::{Gap, GapId, GapKind, Remedy};
 use comity_core::{MemberId, RecordId, SpiffeId};
 use comity_store::notes::NoteKind;
 use comity_store::records::RecordState;

@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::gaps::{Gap, GapId, GapKind, History, amend, draft, revise, without_details};
 use comity_core::list::EntryId;
 use comity_core::list::entry_graph::{EndStatus, EntryGraph};
+use comity_core::official::gaps::{Gap, GapId, GapKind, History, amend, draft, revise, without_details};
 use comity_core::records::document::Document;
 use comity_core::records::marking::Marking;
 use comity_core::records::proposal::Proposal;

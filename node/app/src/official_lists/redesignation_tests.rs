@@ -2,10 +2,10 @@
 
 use comity_core::approvals::action::CommandAction;
 use comity_core::code::Code as _;
-use comity_core::designation::Designation;
-use comity_core::gaps::{Gap, GapKind, GivenParts, MissingDetail, Remedy};
 use comity_core::list::{Choice, EntryId};
-use comity_core::same_subject::Decision;
+use comity_core::official::designation::Designation;
+use comity_core::official::gaps::{Gap, GapKind, GivenParts, MissingDetail, Remedy};
+use comity_core::official::same_subject::Decision;
 use serde_json::json;
 
 use super::every_change_tests::{

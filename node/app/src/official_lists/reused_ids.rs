@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 
 use comity_core::Timestamp;
-use comity_core::same_subject::Profile;
-use comity_core::scope::Scope;
+use comity_core::official::same_subject::Profile;
+use comity_core::official::scope::Scope;
 use comity_core::subjects::subject::{Slug, SourceRecord};
 
 use crate::boxed::boxed;

@@ -1,6 +1,6 @@
 //! Counts what a scope would bring in, without applying it.
 
-use comity_core::scope::{Preview, Scope};
+use comity_core::official::scope::{Preview, Scope};
 use comity_core::subjects::subject::Programme;
 
 use crate::boxed::boxed;

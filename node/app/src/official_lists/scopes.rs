@@ -2,7 +2,7 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
-use comity_core::scope::Scope;
+use comity_core::official::scope::Scope;
 use comity_core::{SpiffeId, Timestamp};
 use comity_store::notes::{NoteKind, StoredNote};
 

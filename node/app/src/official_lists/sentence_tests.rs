@@ -1,8 +1,8 @@
 //! A filter drafts changed posts, and only ids draft remarks and reasons.
 
 use comity_core::approvals::approval::CautionCode;
-use comity_core::designation::Designation;
-use comity_core::gaps::{GapKind, GivenParts, Remedy};
+use comity_core::official::designation::Designation;
+use comity_core::official::gaps::{GapKind, GivenParts, Remedy};
 
 use super::every_change_tests::{
     carry_out, dismiss, drafted_by_ids, follow_routine, import, import_columns, listed_by, official, only_gap, tasks,

@@ -1,8 +1,8 @@
 //! What counts as a list's word on a measure, and which measure is replaced.
 
-use comity_core::designation::NO_SANCTION;
-use comity_core::gaps::{GapId, GapKind, Remedy};
 use comity_core::list::Measure;
+use comity_core::official::designation::NO_SANCTION;
+use comity_core::official::gaps::{GapId, GapKind, Remedy};
 use serde_json::json;
 
 use super::every_change_tests::{dismiss, follow_routine, import, listed_by, measures, read, tasks, whole_record};

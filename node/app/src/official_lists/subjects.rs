@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
 use comity_core::MemberId;
-use comity_core::designation::{Designation, marks_weak_aliases};
 use comity_core::edtf::PartialDate;
 use comity_core::list::EntryId;
-use comity_core::same_subject::{Decision, Groups, KnownNames, NameForms, Profile};
-use comity_core::scope::{Scope, ScopeVerdict};
+use comity_core::official::designation::{Designation, marks_weak_aliases};
+use comity_core::official::same_subject::{Decision, Groups, KnownNames, NameForms, Profile};
+use comity_core::official::scope::{Scope, ScopeVerdict};
 use comity_core::subjects::subject::{NameQuality, Slug};
 use comity_store::notes::NoteKind;
 use comity_store::official::Snapshot;

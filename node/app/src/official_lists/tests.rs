@@ -1,8 +1,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use comity_core::gaps::GapKind;
-use comity_core::same_subject::Decision;
+use comity_core::official::gaps::GapKind;
+use comity_core::official::same_subject::Decision;
 use comity_core::{Marking, Tier};
 use comity_testkit::wait_until;
 use serde_json::json;

@@ -8,8 +8,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use comity_core::approvals::approval::CautionCode;
 use comity_core::list::annulment::annulled_origins;
 use comity_core::list::{Delisting, EntryId};
+use comity_core::official::same_subject::{Decision, Group, Groups, Profile, Support, SuppressionList};
 use comity_core::records::document::{LinkTarget, ReadBody};
-use comity_core::same_subject::{Decision, Group, Groups, Profile, Support, SuppressionList};
 use comity_core::subjects::subject::{Slug, SourceRecord, Subject};
 use comity_core::{MemberId, RecordId, SpiffeId};
 

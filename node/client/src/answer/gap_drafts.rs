@@ -2,8 +2,8 @@
 
 use comity_core::approvals::approval::ApprovalId;
 use comity_core::edtf::PartialDate;
-use comity_core::gaps::{GapId, GivenParts, MissingParts};
 use comity_core::list::EntryId;
+use comity_core::official::gaps::{GapId, GivenParts, MissingParts};
 use comity_core::records::marking::Marking;
 use comity_core::subjects::subject::SourceRecord;
 use comity_core::{RecordId, canonical};

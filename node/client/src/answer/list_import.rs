@@ -1,7 +1,7 @@
 //! Sends an official list to the node while it is being read.
 
-use comity_core::designation::{Designation, Unread};
 use comity_core::edtf::PartialDate;
+use comity_core::official::designation::{Designation, Unread};
 use comity_core::subjects::subject::Slug;
 use comity_core::{MemberId, canonical};
 use comity_proto::v1;

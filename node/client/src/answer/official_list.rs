@@ -1,9 +1,9 @@
 //! Imported official lists: their snapshots, their records, and what changed.
 
 use comity_core::canonical::{self, InvalidJson};
-use comity_core::designation::Designation;
 use comity_core::edtf::PartialDate;
 use comity_core::list::EntryId;
+use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::{Slug, SourceRecord};
 use comity_core::{MemberId, SpiffeId, Violations};
 use comity_proto::v1;

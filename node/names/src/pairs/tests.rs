@@ -1,5 +1,5 @@
-use comity_core::designation::Designation;
-use comity_core::same_subject::{Decision, Support};
+use comity_core::official::designation::Designation;
+use comity_core::official::same_subject::{Decision, Support};
 use comity_core::subjects::subject::SourceRecord;
 
 use super::*;

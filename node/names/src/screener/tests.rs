@@ -662,7 +662,7 @@ fn a_record_without_a_kind_is_a_person_too_and_a_remark_hides_no_name() {
     let asked = |name, kind| Customer { kind: Some(kind), countries: Vec::new(), ..customer(name, "", "") };
     let mut subject = listed(SubjectKind::Organization, &["Tolan Emir Verikadze"]);
     assert_eq!(screen(subject.clone(), &asked("Verikadze, Tolan", SubjectKind::Person)).hits, []);
-    subject.notes.push(comity_core::designation::Designation::KIND_NOT_SAID.to_owned());
+    subject.notes.push(comity_core::official::designation::Designation::KIND_NOT_SAID.to_owned());
     assert!(screen(subject, &asked("Verikadze, Tolan", SubjectKind::Person)).hits[0].score > 90);
     let remarked = listed(SubjectKind::Organization, &["Tern Aviation Group.  Affiliated Entity: Halden Optics Ltd"]);
     assert_eq!(screen(remarked, &asked("Halden Optics", SubjectKind::Organization)).verdict(), Verdict::Possible);

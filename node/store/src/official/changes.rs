@@ -1,6 +1,6 @@
 //! Compares two snapshots of a list.
 
-use comity_core::designation::Designation;
+use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::Slug;
 
 use crate::columns::{self, sql_int, sql_limit};

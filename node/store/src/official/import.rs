@@ -4,7 +4,7 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use comity_core::designation::{Designation, LostSource, has_shrunk};
+use comity_core::official::designation::{Designation, LostSource, has_shrunk};
 use comity_core::subjects::subject::Slug;
 use comity_core::{canonical, sha256};
 use tokio::sync::{Mutex, OwnedMutexGuard};

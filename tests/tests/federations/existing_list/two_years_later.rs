@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use comity_core::Role::Operator;
-use comity_core::designation::Designation;
+use comity_core::official::designation::Designation;
 use comity_core::records::proposal::{Proposal, PublicPart};
 use comity_core::subjects::subject::{NameKind, SourceRecord};
 use comity_core::{Marking, Tier};

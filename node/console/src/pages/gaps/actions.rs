@@ -3,7 +3,7 @@
 use comity_client::GapStep;
 use comity_client::answer::{Drafted, Gap};
 use comity_client::wire::text_or_empty;
-use comity_core::gaps::GapKind;
+use comity_core::official::gaps::GapKind;
 
 use super::batch::Batch;
 use super::found::{GAP, KIND, LIKE};

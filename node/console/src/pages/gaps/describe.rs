@@ -4,7 +4,7 @@ use comity_client::answer::Gap;
 use comity_client::wire::text_or_empty;
 use comity_client::{GapStep, by_change};
 use comity_core::Role;
-use comity_core::gaps::{GapKind, MissingDetail, Remedy};
+use comity_core::official::gaps::{GapKind, MissingDetail, Remedy};
 
 use crate::case::source_record;
 use crate::gist::Excerpt;

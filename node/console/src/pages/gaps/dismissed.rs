@@ -4,7 +4,7 @@ use comity_client::StatusCode;
 use comity_client::answer::GapJudgement;
 use comity_client::wire::text_or_empty;
 use comity_core::Role;
-use comity_core::gaps::GapId;
+use comity_core::official::gaps::GapId;
 
 use super::describe;
 use crate::language::Language;

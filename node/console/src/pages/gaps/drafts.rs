@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use comity_client::answer::{Gap, GapDrafts, GapFilter, IncompleteMeasure, NewDraft};
 use comity_core::edtf::PartialDate;
-use comity_core::gaps::{GivenParts, MissingParts};
+use comity_core::official::gaps::{GivenParts, MissingParts};
 use comity_core::records::marking::{Marking, Tier};
 
 use super::batch::Batch;

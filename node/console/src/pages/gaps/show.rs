@@ -3,7 +3,7 @@
 use askama::Template;
 use comity_client::GapStep;
 use comity_client::answer::{Gap, GapDrafts, GapFilter, NewDraft};
-use comity_core::gaps::GapKind;
+use comity_core::official::gaps::GapKind;
 
 use super::{actions, describe, drafts, found};
 use crate::case::source_record;

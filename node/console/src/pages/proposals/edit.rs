@@ -69,7 +69,7 @@ async fn beginning(visit: &RequestContext) -> Result<Beginning, Problem> {
         let lists = designations.iter().map(|it| visit.language.term("official_list", it.record.list.as_str()));
         let lists: std::collections::BTreeSet<String> = lists.collect();
         let proposal =
-            comity_core::gaps::draft(&designations, marking, comity_system::now()).ok_or(Problem::Missing)?;
+            comity_core::official::gaps::draft(&designations, marking, comity_system::now()).ok_or(Problem::Missing)?;
         return Ok(Beginning {
             title: words.official.to_owned(),
             intro: fill(words.official_intro, &[&lists.into_iter().collect::<Vec<_>>().join(", ")]),

@@ -3,7 +3,7 @@
 use askama::Template;
 use comity_client::answer::{ImportedRecord, MatchedSubject};
 use comity_core::Role;
-use comity_core::designation::Designation;
+use comity_core::official::designation::Designation;
 use comity_core::reason::Reason;
 use comity_core::subjects::subject::SourceRecord;
 use futures::future::try_join_all;

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use comity_client::answer::{Approval, Task};
 use comity_core::MemberId;
-use comity_core::gaps::GapKind;
 use comity_core::list::{BallotId, EntryId, Motion, PublishedEvent};
+use comity_core::official::gaps::GapKind;
 use comity_core::records::document::Title;
 use comity_core::sharing::dossier::DossierChange;
 use comity_core::subjects::subject::Slug;

@@ -1,9 +1,9 @@
 //! Why a person should look closely at a request, a ballot or an item of a set.
 
 use crate::edtf::PartialDate;
-use crate::gaps::GapKind;
 use crate::list::{BallotId, BallotOutcome, Choice, EntryId, Ground, Motion};
 use crate::members::member::MemberId;
+use crate::official::gaps::GapKind;
 use crate::reason::Reason;
 use crate::records::document::IntendedUse;
 use crate::records::proposal::IncidentMention;

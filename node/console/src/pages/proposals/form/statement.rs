@@ -1,6 +1,6 @@
 //! The page with the subject's involvement, the statement of case and the measures sought.
 
-use comity_core::gaps::with_statement;
+use comity_core::official::gaps::with_statement;
 use comity_core::records::proposal::{Involvement, MeasureSought, Proposal};
 
 use super::translations;
