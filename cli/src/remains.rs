@@ -2,7 +2,7 @@
 
 use comity_client::Coded;
 use comity_core::MemberId;
-use comity_core::erasure::ErasureResidue;
+use comity_core::personal_data::erasure::ErasureResidue;
 
 const USUAL: &str =
     "backups, exports, other records with the name, and traces such as its id; see docs/personal-data.md";

@@ -6,7 +6,7 @@ use clap::Args;
 use comity_client::Node;
 use comity_client::answer::{ErasurePreview, ErasuresPreview, PlannedErasure, ReviewReasons};
 use comity_core::approvals::approval::ApprovalId;
-use comity_core::erasure::ErasureObstacle;
+use comity_core::personal_data::erasure::ErasureObstacle;
 use comity_core::reason::Reason;
 use comity_core::{MemberId, RecordId, counted};
 use comity_offline::exit::Exit;

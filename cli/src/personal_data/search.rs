@@ -6,7 +6,7 @@ use clap::Args;
 use comity_client::Coded;
 use comity_client::answer::PersonalDataHits;
 use comity_core::counted;
-use comity_core::holdings::Searched;
+use comity_core::personal_data::holdings::Searched;
 use comity_offline::failure::Failure;
 use comity_offline::page::{Page, Style, one_line};
 

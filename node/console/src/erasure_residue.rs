@@ -1,7 +1,7 @@
 //! The sentences for what an erasure does not remove.
 
 use comity_core::MemberId;
-use comity_core::erasure::ErasureResidue;
+use comity_core::personal_data::erasure::ErasureResidue;
 
 use crate::language::Language;
 use crate::texts::{fill, texts};

@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use comity_core::canonical::Hex32;
-use comity_core::erased_record::ErasedRecord;
+use comity_core::personal_data::erased_record::ErasedRecord;
 use comity_core::sharing::share_row::ShareLine;
 use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 

@@ -6,7 +6,7 @@ use comity_app::{ErasuresPreview, ExportedVersion, PersonalDataHit};
 use comity_core::access::AccessedResource;
 use comity_core::approvals::action::BulkErasure;
 use comity_core::approvals::approval::ApprovalId;
-use comity_core::holdings::{Ended, NotSearched, inventory};
+use comity_core::personal_data::holdings::{Ended, NotSearched, inventory};
 use comity_core::sharing::release::ReleaseLevel;
 use comity_core::{FieldProblem, RecordId, canonical};
 use comity_names::{Fit, NameSearch};

@@ -1,5 +1,5 @@
 use comity_core::RecordId;
-use comity_core::holdings::Place;
+use comity_core::personal_data::holdings::Place;
 use comity_names::NameSearch;
 use serde_json::json;
 

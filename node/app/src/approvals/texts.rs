@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use comity_core::approvals::action::{Action, RecallAction};
 use comity_core::approvals::approval::ApprovalKind;
-use comity_core::erasure::ErasureResidue;
-use comity_core::holdings::{Place, Searched};
+use comity_core::personal_data::erasure::ErasureResidue;
+use comity_core::personal_data::holdings::{Place, Searched};
 use comity_core::{Marking, RecordId, SpiffeId, canonical};
 use comity_store::approvals::Approval;
 

@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-use comity_core::holdings::{Ended, Place, Searched};
 use comity_core::list::EntryId;
 use comity_core::official::same_subject::{Candidate, Group, Profile};
+use comity_core::personal_data::holdings::{Ended, Place, Searched};
 use comity_core::subjects::subject::{Slug, SourceRecord};
 use comity_names::{Fit, Found, KeptPairs, NameSearch};
 

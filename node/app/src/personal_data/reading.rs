@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::holdings::{Ended, Place};
+use comity_core::personal_data::holdings::{Ended, Place};
 use comity_core::records::document::{LinkTarget, Title};
 use comity_core::records::mentioned_ids::mentioned_ids;
 use comity_core::subjects::subject::{NameKind, SubjectKind};

@@ -1,4 +1,4 @@
-use comity_core::erasure::ErasureResidue;
+use comity_core::personal_data::erasure::ErasureResidue;
 use comity_core::records::conditions::ConditionChange;
 use comity_core::testing::{member, proposal_id};
 use comity_core::{RecordKind, Tier};

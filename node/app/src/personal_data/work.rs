@@ -1,6 +1,6 @@
 //! Finds cases, evidence and open ballots by their titles and their subjects' names, without reading other texts.
 
-use comity_core::holdings::Place;
+use comity_core::personal_data::holdings::Place;
 use comity_core::records::proposal::PublicPart;
 use comity_core::subjects::subject::{Subject, SubjectKind};
 use comity_core::{RecordKind, SpiffeId};

@@ -10,7 +10,7 @@ use comity_core::access::{APPROVER_PREFIX, AccessedResource, RECORD_ERASED};
 use comity_core::approvals::action::BulkErasure;
 use comity_core::approvals::outcome::Outcome;
 use comity_core::canonical::Hex32;
-use comity_core::erasure::{ErasureObstacle, ErasureResidue};
+use comity_core::personal_data::erasure::{ErasureObstacle, ErasureResidue};
 use comity_core::records::document::Recall;
 use comity_core::sharing::dossier::DossierChange;
 use comity_core::sharing::recall::Answer;

@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::approvals::action::{Erasure, RecallAction};
 use comity_core::approvals::outcome::Outcome;
-use comity_core::erasure::{ErasureObstacle, ErasureResidue};
 use comity_core::list::{Case, CaseId, Delisting};
 use comity_core::official::same_subject::Mention;
+use comity_core::personal_data::erasure::{ErasureObstacle, ErasureResidue};
 use comity_core::reason::Reason;
 use comity_core::records::document::Document;
 use comity_core::sharing::recall::Answer;

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::approvals::action::{BulkErasure, RecallAction};
-use comity_core::erasure::{ErasureObstacle, ErasureResidue, PlannedErasure};
+use comity_core::personal_data::erasure::{ErasureObstacle, ErasureResidue, PlannedErasure};
 use comity_core::reason::Reason;
 use comity_core::records::document::Document;
 use comity_core::sharing::recall::Answer;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::holdings::{Place, Searched};
+use comity_core::personal_data::holdings::{Place, Searched};
 use comity_core::records::document::LinkTarget;
 use comity_core::{RecordKind, SpiffeId};
 

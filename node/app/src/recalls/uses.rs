@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 
 use comity_core::approvals::action::{Action, RecallAction, RecordAction};
-use comity_core::erased_record::ErasedRecord;
-use comity_core::erasure::ErasureObstacle;
 use comity_core::list::{Ballot, BallotState, Case, CaseId, EntryId, ListState, is_proposal_of_annulled};
+use comity_core::personal_data::erased_record::ErasedRecord;
+use comity_core::personal_data::erasure::ErasureObstacle;
 use comity_core::records::document::{Document, LinkTarget};
 use comity_core::sharing::dossier::{DossierChange, has_expired};
 use comity_core::{RecordId, RecordKind, SpiffeId};

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::holdings::{Ended, Place};
+use comity_core::personal_data::holdings::{Ended, Place};
 use comity_core::records::document::{LinkTarget, ReadBody};
 use comity_core::subjects::subject::Subject;
 use comity_core::{RecordId, RecordKind, SpiffeId};

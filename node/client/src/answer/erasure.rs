@@ -1,7 +1,7 @@
 //! The erasure of an own record, or of a review's reasons.
 
 use comity_core::approvals::approval::ApprovalId;
-use comity_core::erasure::{ErasureObstacle, ErasureResidue};
+use comity_core::personal_data::erasure::{ErasureObstacle, ErasureResidue};
 use comity_core::{MemberId, RecordId};
 use comity_proto::v1;
 use serde::Serialize;

@@ -1,7 +1,7 @@
 //! What a member holds on a person.
 
 use comity_core::RecordKind;
-use comity_core::holdings::{Ended, NotSearched, Place, Searched};
+use comity_core::personal_data::holdings::{Ended, NotSearched, Place, Searched};
 use comity_core::records::document::Title;
 use comity_proto::v1;
 use serde::Serialize;

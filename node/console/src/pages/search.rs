@@ -5,7 +5,7 @@
 
 use askama::Template;
 use comity_client::answer::{Ballot, BallotError, Entry, PersonalDataHit, PersonalDataHits, Titles};
-use comity_core::holdings::Place;
+use comity_core::personal_data::holdings::Place;
 use comity_core::reason::Reason;
 use comity_core::records::document::Title;
 use comity_core::rpc::Rpc;

@@ -7,9 +7,9 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use crate::edtf::PartialDate;
-use crate::erasure::ErasureResidue;
 use crate::list::{BallotId, BallotOutcome, Choice, EntryId, MeasureId};
 use crate::members::member::MemberId;
+use crate::personal_data::erasure::ErasureResidue;
 use crate::reason::Reason;
 use crate::records::record::{RecordId, VersionId};
 use crate::sharing::no_access::NoAccess;

@@ -1,7 +1,7 @@
 use std::path::{Path, PathBuf};
 
 use comity_core::RecordKind;
-use comity_core::erased_record::ErasedRecord;
+use comity_core::personal_data::erased_record::ErasedRecord;
 use comity_core::records::document::Document;
 use comity_core::sharing::release::ReleaseLevel;
 use comity_core::sharing::share_row::{Onward, ProvenCopy, ShareCap, ShareRow, StoreFacts, StoredShare};

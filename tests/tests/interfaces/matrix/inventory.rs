@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 
 use comity_api::table::{Listener, RPCS};
 use comity_core::Role::Operator;
-use comity_core::holdings::inventory::{Home, INVENTORY, Kept, Search};
+use comity_core::personal_data::holdings::inventory::{Home, INVENTORY, Kept, Search};
 
 use crate::matrix::ONE_FEDERATION;
 use crate::matrix::fixture::Fixture;

@@ -1,7 +1,7 @@
 //! What is done with the records that were ticked in a search: their erasure, or a copy for the applicant.
 
 use comity_client::answer::{ApplicantCopy, ErasuresPreview, Titles};
-use comity_core::erasure::ErasureResidue;
+use comity_core::personal_data::erasure::ErasureResidue;
 use comity_core::{RecordId, Role};
 
 use crate::applicant_copy::applicant_copy;

@@ -2,8 +2,8 @@
 
 use comity_client::Coded;
 use comity_client::answer::{ErasurePreview, Record};
-use comity_core::erasure::{ErasureObstacle, ErasureResidue};
 use comity_core::official::same_subject::Mention;
+use comity_core::personal_data::erasure::{ErasureObstacle, ErasureResidue};
 use comity_core::records::document::Document;
 use comity_core::{MemberId, RecordId, Role};
 

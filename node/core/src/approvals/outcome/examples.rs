@@ -4,9 +4,9 @@
 
 use crate::approvals::outcome::{BallotAfter, NodeAfterLoss, NotInForce, Outcome, PartlyHidden};
 use crate::canonical::Hex32;
-use crate::erasure::ErasureResidue;
 use crate::list::{BallotOutcome, Choice, EntryId, MeasureId};
 use crate::members::member::MemberId;
+use crate::personal_data::erasure::ErasureResidue;
 use crate::reason::Reason;
 use crate::records::record::RecordId;
 use crate::sharing::no_access::NoAccess;
