@@ -1,7 +1,7 @@
 //! Opens a member's national store while its node is stopped.
 
 use comity_core::MemberId;
-use comity_core::access::AccessRecord;
+use comity_core::audit::access::AccessRecord;
 use comity_demo::federation::Federation;
 use comity_store::{KeyFile, NationalStore, StoreLocation};
 

@@ -63,7 +63,7 @@ pub(super) fn cells(seen: &Seen) -> [String; 3] {
 #[cfg(test)]
 pub(super) mod tests {
     use comity_core::Timestamp;
-    use comity_core::access::{AccessRecord, AccessedResource};
+    use comity_core::audit::access::{AccessRecord, AccessedResource};
 
     use super::*;
 

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use comity_client::anomalies::{Anomalies, AnomalySearch, Start, scan_start, thresholds};
-use comity_core::anomaly::{Finding, NewKey, Rules};
+use comity_core::audit::anomaly::{Finding, NewKey, Rules};
 use comity_core::{Timestamp, counted};
 use comity_import::text;
 use comity_offline::failure::Failure;
@@ -133,7 +133,7 @@ fn leaves(finding: &Finding) -> String {
 
 #[cfg(test)]
 mod tests {
-    use comity_core::access::Outcome;
+    use comity_core::audit::access::Outcome;
 
     use super::super::access::tests::access;
     use super::*;

@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use comity_core::access::bundle::Header;
-use comity_core::access::{AccessRecord, PAGE_RECEIVED, PAGE_SENT};
+use comity_core::audit::access::bundle::Header;
+use comity_core::audit::access::{AccessRecord, PAGE_RECEIVED, PAGE_SENT};
 use comity_core::checkpoint::{Checkpoint, SignedCheckpoint};
 use comity_core::testing::{AccessLogOf, Federation, instant, member};
 use serde_json::Value;
@@ -85,7 +85,7 @@ async fn more_than_half_of_the_others_must_have_cosigned() {
 #[tokio::test]
 async fn the_vectors_are_proven_and_continue_the_older_checkpoint() {
     let files = Files::new();
-    let vectors = Path::new(env!("CARGO_MANIFEST_DIR")).join("../node/core/src/access/vectors");
+    let vectors = Path::new(env!("CARGO_MANIFEST_DIR")).join("../node/core/src/audit/access/vectors");
     for name in ["genesis.json", "range.bundle", "middle.bundle", "selected.bundle", "older.checkpoint"] {
         files.file(name, &std::fs::read(vectors.join(name)).unwrap());
     }

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use comity_client::bundle::{self, Trust, Verified};
 use comity_client::continuity::Continued;
 use comity_client::log_proof::{Older, incarnation};
-use comity_core::access::parse_log_origin;
+use comity_core::audit::access::parse_log_origin;
 use comity_offline::failure::Failure;
 use comity_offline::page::Page;
 

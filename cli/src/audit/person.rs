@@ -1,8 +1,8 @@
 //! `comity audit person`: what one person or node did.
 
 use comity_client::accesses::host;
-use comity_core::access::Outcome;
-use comity_core::access::certificate::Port;
+use comity_core::audit::access::Outcome;
+use comity_core::audit::access::certificate::Port;
 use comity_core::counted;
 use comity_offline::failure::Failure;
 use comity_offline::page::Style;
@@ -160,7 +160,7 @@ impl ActivityView {
 
 #[cfg(test)]
 mod tests {
-    use comity_core::access::AccessedResource;
+    use comity_core::audit::access::AccessedResource;
 
     use super::super::access::tests::access;
     use super::*;

@@ -3,8 +3,8 @@
 use std::path::Path;
 
 use comity_client::bundle::{self, Trust, Verified};
-use comity_core::access::bundle::InvalidBundle;
-use comity_core::access::reconcile::{Direction, Irreconcilable, Item, Side, reconcile};
+use comity_core::audit::access::bundle::InvalidBundle;
+use comity_core::audit::access::reconcile::{Direction, Irreconcilable, Item, Side, reconcile};
 use comity_core::counted;
 use comity_core::{MemberId, Timestamp};
 use comity_offline::exit::Exit;

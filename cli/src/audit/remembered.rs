@@ -8,7 +8,7 @@ use comity_client::Node;
 use comity_client::bundle::Trust;
 use comity_client::log_proof::Older;
 use comity_core::TrustDomain;
-use comity_core::access::parse_log_origin;
+use comity_core::audit::access::parse_log_origin;
 use comity_core::canonical::Hex32;
 use comity_core::checkpoint::SignedCheckpoint;
 use comity_core::members::genesis::{Genesis, RosterMember};

@@ -10,7 +10,7 @@ use comity_client::continuity::NotContinued;
 use comity_client::heads::{UnverifiedHeads, VerifiedHeads, WrongSignatures};
 use comity_client::list_export::NoList;
 use comity_client::log_proof::Older;
-use comity_core::access::{Attested, LogRoster};
+use comity_core::audit::access::{Attested, LogRoster};
 use comity_core::checkpoint::SignedCheckpoint;
 use comity_core::list::export::VerifiedList;
 use comity_core::members::genesis::Genesis;

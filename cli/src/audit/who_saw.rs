@@ -285,7 +285,7 @@ fn short(name: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use comity_core::access::{AccessedResource, Outcome, PAGE_SENT};
+    use comity_core::audit::access::{AccessedResource, Outcome, PAGE_SENT};
 
     use super::super::access::tests::access;
     use super::*;

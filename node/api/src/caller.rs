@@ -6,8 +6,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use comity_app::{Author, Node};
-use comity_core::access::certificate::Port;
-use comity_core::access::{AccessRecord, AccessedResource, BEGIN_PREFIX};
+use comity_core::audit::access::certificate::Port;
+use comity_core::audit::access::{AccessRecord, AccessedResource, BEGIN_PREFIX};
 use comity_identity::peer::Peer;
 use comity_identity::revocation::CertificateId;
 use tokio::sync::OnceCell;

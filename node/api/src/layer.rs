@@ -13,8 +13,8 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::task::{Context, Poll};
 
 use comity_app::{Node, ServingState, Unrecorded};
-use comity_core::access::certificate::Port;
-use comity_core::access::{AccessRecord, AccessedResource, Outcome};
+use comity_core::audit::access::certificate::Port;
+use comity_core::audit::access::{AccessRecord, AccessedResource, Outcome};
 use comity_core::{MemberId, SpiffeId};
 use comity_identity::SharedTrust;
 use futures::FutureExt as _;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use comity_app::Node;
-use comity_core::access::certificate::Port;
+use comity_core::audit::access::certificate::Port;
 use comity_identity::tls::{ServerConfig, TlsSetupError, operator_config, server_config};
 use comity_identity::{
     Acceptor, AcceptorLimits, Expectation, Peer, RefusedHandshakes, SharedCredentials, SharedDnsCredentials,

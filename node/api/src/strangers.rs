@@ -6,8 +6,8 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use comity_app::Node;
-use comity_core::access::certificate::PRESENTED;
-use comity_core::access::{AccessRecord, AccessedResource, Outcome};
+use comity_core::audit::access::certificate::PRESENTED;
+use comity_core::audit::access::{AccessRecord, AccessedResource, Outcome};
 use comity_core::canonical;
 use comity_identity::{Presented, RefusedHandshakes};
 

@@ -11,8 +11,8 @@ use std::sync::{Arc, Mutex, PoisonError, Weak};
 use std::time::Duration;
 
 use comity_app::Node;
-use comity_core::access::routine::Combiner;
-use comity_core::access::{AccessRecord, Outcome};
+use comity_core::audit::access::routine::Combiner;
+use comity_core::audit::access::{AccessRecord, Outcome};
 use comity_core::{MemberId, SpiffeId};
 use comity_identity::peer::Peer;
 use tokio::sync::mpsc;
@@ -283,7 +283,7 @@ mod tests {
     fn peer() -> Peer {
         let id = "spiffe://de.comity.example/node/berlin-1".parse().unwrap();
         let not_after = comity_core::Timestamp::from_micros(0).unwrap();
-        let logged = comity_core::access::certificate::LoggedCertificate {
+        let logged = comity_core::audit::access::certificate::LoggedCertificate {
             key: comity_core::canonical::Hex32([0; 32]),
             serial: String::new(),
             issued: not_after,

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use comity_app::{AppError, Node, ServingState};
 use comity_core::MemberId;
-use comity_core::access::witness::Opening;
+use comity_core::audit::access::witness::Opening;
 use comity_core::canonical::Hex32;
 use comity_core::checkpoint::SignedCheckpoint;
 use comity_core::members::roster::Voter;

@@ -17,8 +17,8 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use comity_core::access::log_origin;
-use comity_core::access::witness::{incarnation_of, witnesses_needed};
+use comity_core::audit::access::log_origin;
+use comity_core::audit::access::witness::{incarnation_of, witnesses_needed};
 use comity_core::canonical::Hex32;
 use comity_core::checkpoint::SignedCheckpoint;
 use comity_core::members::roster::Voter;

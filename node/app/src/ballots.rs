@@ -45,7 +45,7 @@ mod waiting_measures;
 pub(crate) mod wording;
 
 use comity_consensus::{Consensus, MissingSegment};
-use comity_core::access::AccessedResource;
+use comity_core::audit::access::AccessedResource;
 use comity_core::list::{Ballot, BallotId, PublicText, Refusal};
 use comity_core::reason::Reason;
 use comity_core::records::proposal::PublicPart;

@@ -7,9 +7,9 @@ pub(crate) mod file;
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use comity_core::access::AccessRecord;
 use comity_core::approvals::action::{Action, PinsAction};
 use comity_core::approvals::outcome::Outcome;
+use comity_core::audit::access::AccessRecord;
 use comity_core::canonical::{self, Hex32};
 use comity_core::members::pins::in_force::{PinsInForce, PinsVersion};
 use comity_core::members::pins::{NotAdmitted, PINS, PINS_APPLIED, PINS_FROM_FILE, Pins};

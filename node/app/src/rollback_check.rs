@@ -14,8 +14,8 @@ use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 
 use comity_consensus::{AccessLogMark, Consensus};
-use comity_core::access::witness::answers_needed;
-use comity_core::access::{AccessRecord, AccessedResource};
+use comity_core::audit::access::witness::answers_needed;
+use comity_core::audit::access::{AccessRecord, AccessedResource};
 use comity_core::checkpoint::{Checkpoint, InvalidCheckpoint, SignedCheckpoint};
 use comity_core::dsse::PublicKey;
 use comity_core::members::roster::MemberStatus;

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use comity_consensus::{Consensus, WitnessedHead};
-use comity_core::access::witness::{Offered, Opening, Unwitnessed};
+use comity_core::audit::access::witness::{Offered, Opening, Unwitnessed};
 use comity_core::canonical::Hex32;
 use comity_core::checkpoint::{InvalidCheckpoint, SignedCheckpoint};
 use comity_core::members::genesis::Genesis;

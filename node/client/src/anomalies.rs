@@ -5,7 +5,7 @@ pub mod thresholds;
 use std::cmp::Reverse;
 
 use comity_core::Timestamp;
-use comity_core::anomaly::{AppliedRule, Detector, Finding, NewKey, Rule, Rules};
+use comity_core::audit::anomaly::{AppliedRule, Detector, Finding, NewKey, Rule, Rules};
 use jiff::SignedDuration;
 use serde::Serialize;
 
@@ -123,7 +123,7 @@ pub fn scan_start(rules: &Rules, since: Option<jiff::Timestamp>) -> Option<jiff:
 
 #[cfg(test)]
 mod tests {
-    use comity_core::access::{AccessRecord, AccessedResource, Outcome};
+    use comity_core::audit::access::{AccessRecord, AccessedResource, Outcome};
 
     use super::*;
 

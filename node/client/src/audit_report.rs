@@ -13,10 +13,10 @@ mod tests;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
-use comity_core::access::certificate::names_certificate;
-use comity_core::access::review::SignOff;
-use comity_core::access::{AccessLeaf, DeclaredLoss, LostRange};
-use comity_core::anomaly::Rules;
+use comity_core::audit::access::certificate::names_certificate;
+use comity_core::audit::access::review::SignOff;
+use comity_core::audit::access::{AccessLeaf, DeclaredLoss, LostRange};
+use comity_core::audit::anomaly::Rules;
 use comity_core::{Marking, MemberId, SpiffeId, Timestamp};
 use jiff::ToSpan as _;
 use jiff::civil::Date;

@@ -3,10 +3,10 @@
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
-use comity_core::access::bundle::{
+use comity_core::audit::access::bundle::{
     BundleVerifier, HEADER_MAX_BYTES, Header, InvalidBundle, LeafBytes, NOTE_MAX_BYTES, OLDER_MAX, Proven,
 };
-use comity_core::access::{Attested, LogRoster, Unattested};
+use comity_core::audit::access::{Attested, LogRoster, Unattested};
 use comity_core::canonical::Hex32;
 
 use crate::bundle_file;

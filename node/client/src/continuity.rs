@@ -1,6 +1,6 @@
 //! Checks that the log of a verified bundle continues older checkpoints.
 
-use comity_core::access::{Unattested, parse_log_origin};
+use comity_core::audit::access::{Unattested, parse_log_origin};
 use comity_core::checkpoint::{Checkpoint, SignedCheckpoint};
 
 use crate::bundle::{Trust, Verified};
@@ -132,7 +132,7 @@ fn is_earlier_incarnation(now: &Checkpoint, then: &Checkpoint) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use comity_core::access::LogRoster;
+    use comity_core::audit::access::LogRoster;
     use comity_core::canonical::Hex32;
     use comity_core::testing::{AccessLogOf, Federation, member};
 

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use comity_core::MemberId;
-use comity_core::access::{Attested, LogRoster, Unattested};
+use comity_core::audit::access::{Attested, LogRoster, Unattested};
 use comity_core::checkpoint::{Checkpoint, InvalidCheckpoint, SignedCheckpoint};
 use comity_core::list::export::{UnprovenExport, VerifiedList};
 use comity_core::reason::Reason;

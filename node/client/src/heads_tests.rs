@@ -1,6 +1,6 @@
 use std::collections::HashMap;
 
-use comity_core::access::log_origin;
+use comity_core::audit::access::log_origin;
 use comity_core::testing::{AccessLogOf, Federation, MemberKeys, member, roster_member};
 use tonic::{Code, Status};
 use tonic_types::{ErrorDetails, StatusExt as _};

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::access::{AccessLeaf, AccessRecord, DeclaredLoss, LostRange, parse_log_origin};
+use comity_core::audit::access::{AccessLeaf, AccessRecord, DeclaredLoss, LostRange, parse_log_origin};
 use comity_core::canonical::Hex32;
 use comity_core::checkpoint::Checkpoint;
 use comity_core::merkle::Frontier;

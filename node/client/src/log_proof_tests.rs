@@ -1,4 +1,4 @@
-use comity_core::access::{AccessRecord, ArchivedSegment, DeclaredLoss, SEGMENT_ARCHIVED};
+use comity_core::audit::access::{AccessRecord, ArchivedSegment, DeclaredLoss, SEGMENT_ARCHIVED};
 use ed25519_dalek::SigningKey;
 
 use super::*;

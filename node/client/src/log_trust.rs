@@ -1,6 +1,6 @@
 //! Proves a node's access log or single leaves of it, and finds out how much of it other members have cosigned.
 
-use comity_core::access::{AccessLeaf, Attested};
+use comity_core::audit::access::{AccessLeaf, Attested};
 use comity_core::canonical::Hex32;
 use comity_core::checkpoint::InvalidCheckpoint;
 use comity_proto::v1;

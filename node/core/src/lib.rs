@@ -4,9 +4,8 @@
 //! get the same result. `clippy.toml` beside this crate forbids the rest.
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
-pub mod access;
-pub mod anomaly;
 pub mod approvals;
+pub mod audit;
 pub mod canonical;
 pub mod checkpoint;
 pub mod code;

@@ -7,7 +7,7 @@ use std::sync::LazyLock;
 
 use jiff::civil::Date;
 
-use crate::access::certificate::Port;
+use crate::audit::access::certificate::Port;
 use crate::code::Code as _;
 use crate::list::{BallotId, EntryId, Measure, Motion};
 use crate::members::party_group::GroupName;

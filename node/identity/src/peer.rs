@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use comity_core::access::certificate::LoggedCertificate;
+use comity_core::audit::access::certificate::LoggedCertificate;
 use comity_core::{MemberId, Role, SpiffeId, Timestamp};
 
 use crate::anchors::TrustStore;

@@ -1,6 +1,6 @@
 //! Why a certificate was refused.
 
-use comity_core::access::certificate::LoggedCertificate;
+use comity_core::audit::access::certificate::LoggedCertificate;
 use comity_core::members::spiffe::InvalidSpiffeId;
 use comity_core::{MemberId, Role, SpiffeId, Timestamp, TrustDomain};
 

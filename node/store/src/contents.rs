@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
-use comity_core::access::AccessRecord;
+use comity_core::audit::access::AccessRecord;
 use comity_core::{Timestamp, canonical, counted};
 use sqlx::{Connection as _, PgConnection, SqliteConnection};
 

@@ -1,4 +1,4 @@
-use comity_core::access::{AccessRecord, DeclaredLoss};
+use comity_core::audit::access::{AccessRecord, DeclaredLoss};
 use comity_testkit::{Need, need};
 
 use crate::access_log::WriteProblem;

@@ -188,7 +188,7 @@ async fn a_node_that_lost_its_lease_cannot_write() {
     assert!(refused.to_string().contains("another node"), "{refused}");
     tokio::time::timeout(PATIENCE, test.store.lost()).await.unwrap();
     assert_eq!(test.store.records().list(None, None, 10).await.unwrap().len(), 1);
-    let entry = test.store.access_log().append(comity_core::access::AccessRecord::new(at(1), "test", "test"));
+    let entry = test.store.access_log().append(comity_core::audit::access::AccessRecord::new(at(1), "test", "test"));
     assert!(entry.await.is_err());
 }
 

@@ -2,7 +2,7 @@ use std::path::PathBuf;
 use std::process::Command;
 
 use comity_core::Timestamp;
-use comity_core::access::AccessRecord;
+use comity_core::audit::access::AccessRecord;
 use comity_testkit::{Need, need};
 use tempfile::TempDir;
 

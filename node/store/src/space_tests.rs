@@ -1,6 +1,6 @@
 use std::os::unix::fs::PermissionsExt as _;
 
-use comity_core::access::AccessRecord;
+use comity_core::audit::access::AccessRecord;
 
 use crate::test_store::{TestStore, at, record};
 

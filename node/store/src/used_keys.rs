@@ -1,7 +1,7 @@
 //! The keys with which this member's people have connected.
 
-use comity_core::access::certificate::Port;
-use comity_core::access::key_history::KeyHistory;
+use comity_core::audit::access::certificate::Port;
+use comity_core::audit::access::key_history::KeyHistory;
 use comity_core::canonical::{self, Hex32};
 use comity_core::{SpiffeId, Timestamp};
 use serde::{Deserialize, Serialize};

@@ -2,8 +2,8 @@
 //!
 //! INVARIANT: a head is stored before it is cosigned, and is never replaced by an earlier one.
 
-use comity_core::access::parse_log_origin;
-use comity_core::access::witness::{Known, Offered, OtherWitnesses, Unwitnessed};
+use comity_core::audit::access::parse_log_origin;
+use comity_core::audit::access::witness::{Known, Offered, OtherWitnesses, Unwitnessed};
 use comity_core::checkpoint::{Checkpoint, SignedCheckpoint};
 use comity_core::{MemberId, Timestamp};
 

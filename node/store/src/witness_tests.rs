@@ -1,4 +1,4 @@
-use comity_core::access::log_origin;
+use comity_core::audit::access::log_origin;
 use comity_core::checkpoint::Checkpoint;
 use comity_core::merkle::{MerkleLog, leaf_hash};
 use ed25519_dalek::SigningKey;

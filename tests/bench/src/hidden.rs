@@ -7,7 +7,7 @@ use comity_bench::command_line::HiddenOptions;
 use comity_bench::measure::{Measurement, micros};
 use comity_bench::ranks;
 use comity_bench::report::{Row, note, percentile};
-use comity_core::access::{self, AccessRecord};
+use comity_core::audit::access::{self, AccessRecord};
 use comity_core::{MemberId, RecordId, Tier};
 use comity_demo::federation::Federation;
 use comity_node::config::Config;

@@ -10,7 +10,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use comity_consensus::simulation::Dialler;
-use comity_core::access::certificate::LoggedCertificate;
+use comity_core::audit::access::certificate::LoggedCertificate;
 use comity_core::canonical::Hex32;
 use comity_core::{MemberId, Timestamp};
 use comity_identity::Peer;

@@ -6,7 +6,7 @@ use std::time::Duration;
 use crate::support::{PATIENCE, Setup};
 use comity_cli::Exit;
 use comity_core::Role;
-use comity_core::access::{AccessLeaf, AccessRecord, AccessedResource};
+use comity_core::audit::access::{AccessLeaf, AccessRecord, AccessedResource};
 use comity_core::canonical::Hex32;
 use comity_core::merkle::Frontier;
 use sqlx::Row as _;

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use crate::support::{PATIENCE, Setup};
 use comity_core::Role;
-use comity_core::access::log_origin;
+use comity_core::audit::access::log_origin;
 use comity_core::canonical::Hex32;
 use comity_core::checkpoint::{Checkpoint, SignedCheckpoint};
 use comity_core::members::genesis::Genesis;

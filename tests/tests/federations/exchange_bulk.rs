@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use comity_app::Decided;
-use comity_core::access::Outcome;
+use comity_core::audit::access::Outcome;
 use comity_core::sharing::view::{Change, PageItem};
 use comity_core::{MemberId, RecordId, Tier, canonical};
 use comity_node::config::Config;

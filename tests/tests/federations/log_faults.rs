@@ -8,7 +8,7 @@ use std::time::Duration;
 use crate::support::{PATIENCE, Setup, program};
 use comity_cli::{Exit, NODE_PROCESS};
 use comity_core::Role;
-use comity_core::access::LOG_WRITTEN_AGAIN;
+use comity_core::audit::access::LOG_WRITTEN_AGAIN;
 use comity_core::members::rule::BallotKind;
 use comity_demo::federation::NodeProgram;
 use comity_proto::v1;

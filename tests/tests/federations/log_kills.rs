@@ -9,7 +9,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
 
 use crate::support::{PATIENCE, Setup};
-use comity_core::access::{AccessLeaf, AccessRecord, Outcome, PAGE_RECEIVED, PAGE_SENT};
+use comity_core::audit::access::{AccessLeaf, AccessRecord, Outcome, PAGE_RECEIVED, PAGE_SENT};
 use comity_core::canonical::Hex32;
 use comity_core::testing::tries;
 use comity_core::{MemberId, RecordId, Role, Tier};

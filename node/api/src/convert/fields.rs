@@ -3,10 +3,10 @@
 use std::str::FromStr;
 
 use comity_app::{ApprovalView, BatchView, PolicyView, Tabled, ToSign};
-use comity_core::access::{AccessRecord, ArchivedSegment};
 use comity_core::approvals::action::Act;
 use comity_core::approvals::approval::BatchCounts;
 use comity_core::approvals::outcome::Outcome;
+use comity_core::audit::access::{AccessRecord, ArchivedSegment};
 use comity_core::code::Code as _;
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::task::Deadline;

@@ -1,7 +1,7 @@
 //! Entries, measures, publications and the list's status.
 
 use comity_app::{EntryView, ListView, PublicationView, Quorum};
-use comity_core::access::AccessedResource;
+use comity_core::audit::access::AccessedResource;
 use comity_core::edtf::PartialDate;
 use comity_core::list::{AttachedMeasure, EntryStatus, Measure};
 use comity_core::subjects::subject::Slug;

@@ -4,7 +4,7 @@ use comity_app::{
     DelistingState, DelistingView, HeldRecord, OnwardState, OnwardView, Origin, OwnFacts, RecallView, RecordStanding,
     ShownRecord,
 };
-use comity_core::access::AccessedResource;
+use comity_core::audit::access::AccessedResource;
 use comity_core::records::document::Purpose;
 use comity_core::sharing::holder::Holder;
 use comity_core::sharing::no_access::NoAccess;

@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use comity_app::{AccessExport, AccessWatch, LOG_RESOURCE, LogCheck, LogReader, Node, ReadLeaf, WatchRange};
-use comity_core::access::review::{REVIEW, Review, SignOff};
-use comity_core::access::{AccessedResource, Outcome};
+use comity_core::audit::access::review::{REVIEW, Review, SignOff};
+use comity_core::audit::access::{AccessedResource, Outcome};
 use comity_core::canonical::Hex32;
 use comity_core::list::{CaseId, EntryId};
 use comity_core::{Cause, FieldProblem, MemberId, Role, SpiffeId};
@@ -55,7 +55,7 @@ fn words(filter: &v1::AccessRecordFilter) -> String {
     fn only_if(is_id: bool, text: &str) -> &str {
         if is_id || text.is_empty() { text } else { "…" }
     }
-    let call = filter.action.strip_prefix(comity_core::access::BEGIN_PREFIX).unwrap_or(&filter.action);
+    let call = filter.action.strip_prefix(comity_core::audit::access::BEGIN_PREFIX).unwrap_or(&filter.action);
     let is_call = RPCS.iter().any(|rpc| rpc.name.starts_with(call.trim_end_matches('*')));
     let texts = [
         ("person", only_if(filter.who.parse::<SpiffeId>().is_ok(), &filter.who)),

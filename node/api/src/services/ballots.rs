@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use comity_app::{ApprovalView, BallotView, Node};
-use comity_core::access::AccessedResource;
+use comity_core::audit::access::AccessedResource;
 use comity_core::subjects::subject::SubjectKind;
 use comity_core::{Cause, FieldProblem, MemberId, RecordId};
 use comity_names::NameSearch;

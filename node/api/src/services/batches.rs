@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use comity_app::{AskedSet, BallotToAcknowledge, ItemQuery, Node, ProposalToTable};
 use comity_core::FieldProblem;
-use comity_core::access::{AccessedResource, NOTHING_SHOWN};
 use comity_core::approvals::action::BatchAction;
+use comity_core::audit::access::{AccessedResource, NOTHING_SHOWN};
 use comity_core::list::EntryId;
 use comity_core::list::tabled_together::BallotClass;
 use comity_core::reason::Reason;

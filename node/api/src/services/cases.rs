@@ -2,7 +2,7 @@
 
 use comity_app::{NewsFilter, NewsLine};
 use comity_core::Cause;
-use comity_core::access::{AccessedResource, NOTHING_SHOWN};
+use comity_core::audit::access::{AccessedResource, NOTHING_SHOWN};
 use comity_core::code::{Code as _, RawCode};
 use comity_core::list::CaseId;
 use comity_core::news::NewsKind;

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use comity_app::{Author, DelistingOutcome, NewDelistingRequest, Node, RequestKey};
-use comity_core::access::AccessedResource;
+use comity_core::audit::access::AccessedResource;
 use comity_core::records::delisting;
 use comity_core::{Cause, SpiffeId};
 use comity_proto::v1;

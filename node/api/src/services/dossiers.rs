@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 
 use comity_app::{AppError, ApprovalView, DossierView, Enclosures, NewDossier};
-use comity_core::access::AccessedResource;
 use comity_core::approvals::action::{Action, RecordAction};
 use comity_core::approvals::approval::ApprovalId;
+use comity_core::audit::access::AccessedResource;
 use comity_core::list::EntryId;
 use comity_core::sharing::dossier::{AUTHORITY_PREFIX, Addressee, Selection};
 use comity_core::{FieldProblem, SpiffeId};

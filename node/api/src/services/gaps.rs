@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use comity_app::{ComparedMeasure, GapJudged, Node};
-use comity_core::access::{AccessRecord, AccessedResource};
+use comity_core::audit::access::{AccessRecord, AccessedResource};
 use comity_core::official::gaps::{Gap, GapId, GapKind};
 use comity_core::subjects::subject::Programme;
 use comity_core::{FieldProblem, Violations, canonical};

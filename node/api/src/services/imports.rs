@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use comity_app::{CallStart, Node, SNAPSHOTS_MAX};
-use comity_core::access::AccessedResource;
+use comity_core::audit::access::AccessedResource;
 use comity_core::canonical;
 use comity_core::list::EntryId;
 use comity_core::members::pins::{NotAdmitted, Restriction};

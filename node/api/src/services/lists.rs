@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_app::{EntriesAmong, EntryView, ListWatch, ReviewReasonsView};
-use comity_core::access::AccessedResource;
 use comity_core::approvals::approval::ApprovalId;
+use comity_core::audit::access::AccessedResource;
 use comity_core::list::EntryId;
 use comity_core::list::entry_graph::Tie;
 use comity_core::subjects::attack::Attack;

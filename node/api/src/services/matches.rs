@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use comity_app::{MatchDecided, MatchedSubject, MixedText, NamedCandidate, Node};
 use comity_core::FieldProblem;
-use comity_core::access::AccessedResource;
+use comity_core::audit::access::AccessedResource;
 use comity_core::official::same_subject::{Candidate, DECISION_SET_MAX, Decision, PairOutcome};
 use comity_core::official::scope::Scope;
 use comity_core::subjects::subject::SourceRecord;

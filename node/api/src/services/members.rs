@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use comity_app::Node;
 use comity_core::FieldProblem;
-use comity_core::access::AccessedResource;
+use comity_core::audit::access::AccessedResource;
 use comity_proto::v1;
 use futures::{StreamExt as _, TryStreamExt as _};
 use tonic::{Request, Response, Status};

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use comity_app::{Node, ServingState, Unanswered};
-use comity_core::access::AccessedResource;
+use comity_core::audit::access::AccessedResource;
 use comity_core::code::Code as _;
 use comity_core::disk_usage::DiskUsage;
 use comity_core::records::document::DocumentVersion;

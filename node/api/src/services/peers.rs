@@ -5,7 +5,7 @@ mod in_flight;
 use std::time::Duration;
 
 use comity_app::{AppError, LossNotice, NextPage, Page};
-use comity_core::access::{self, AccessRecord, AccessedResource, ExchangedPage};
+use comity_core::audit::access::{self, AccessRecord, AccessedResource, ExchangedPage};
 use comity_core::records::document::DocumentVersion;
 use comity_core::{FieldProblem, MemberId};
 use comity_proto::v1;

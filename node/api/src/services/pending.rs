@@ -1,7 +1,7 @@
 //! The answer to a request that waits for an approver.
 
 use comity_app::ApprovalView;
-use comity_core::access::AccessedResource;
+use comity_core::audit::access::AccessedResource;
 use comity_proto::v1;
 use tonic::Response;
 

@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 
 use comity_app::{ErasuresPreview, ExportedVersion, PersonalDataHit};
-use comity_core::access::AccessedResource;
 use comity_core::approvals::action::BulkErasure;
 use comity_core::approvals::approval::ApprovalId;
+use comity_core::audit::access::AccessedResource;
 use comity_core::personal_data::holdings::{Ended, NotSearched, inventory};
 use comity_core::sharing::release::ReleaseLevel;
 use comity_core::{FieldProblem, RecordId, canonical};

@@ -5,8 +5,8 @@ use std::str::FromStr;
 use std::sync::Arc;
 
 use comity_app::{ApprovalView, Node};
-use comity_core::access::AccessedResource;
 use comity_core::approvals::action::Action;
+use comity_core::audit::access::AccessedResource;
 use comity_core::members::party_group::{GroupName, PartyGroup, PartyOrGroup};
 use comity_core::members::pins::{PINS, Pins};
 use comity_core::{FieldProblem, MemberId, canonical};

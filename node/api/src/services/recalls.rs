@@ -1,8 +1,8 @@
 //! `RecallService`.
 
 use comity_app::Chosen;
-use comity_core::access::AccessedResource;
 use comity_core::approvals::action::TakeBack;
+use comity_core::audit::access::AccessedResource;
 use comity_core::{FieldProblem, RecordId};
 use comity_proto::v1;
 use comity_system::now;

@@ -6,7 +6,7 @@ mod feed;
 use std::sync::Arc;
 
 use comity_app::{ApprovalRequest, Author, IfShared, Node, Origin, RecordFilter, ShownRecord, Withdrawal};
-use comity_core::access::AccessedResource;
+use comity_core::audit::access::AccessedResource;
 use comity_core::list::EntryId;
 use comity_core::records::conditions::ConditionChange;
 use comity_core::records::document::LinkTarget;

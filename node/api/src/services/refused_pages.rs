@@ -1,7 +1,7 @@
 //! Logs a page that a console has refused. A person can only report their own refusals.
 
 use comity_app::Node;
-use comity_core::access::{AccessRecord, AccessedResource, Outcome};
+use comity_core::audit::access::{AccessRecord, AccessedResource, Outcome};
 use comity_core::list::{BallotId, EntryId};
 use comity_core::reason::Reason;
 use comity_core::{FieldProblem, RecordId};

@@ -1,7 +1,7 @@
 //! `ReleaseService`.
 
 use comity_app::NewGrant;
-use comity_core::access::AccessedResource;
+use comity_core::audit::access::AccessedResource;
 use comity_core::records::document::{GrantDecision, Purpose};
 use comity_proto::v1;
 use tonic::{Request, Response, Status};

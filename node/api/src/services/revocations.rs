@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use comity_app::Node;
-use comity_core::access::AccessedResource;
+use comity_core::audit::access::AccessedResource;
 use comity_core::{FieldProblem, MemberId};
 use comity_identity::revocation::{InvalidCrl, IssuerId, ListId, Removals, RevocationList};
 use comity_proto::v1;

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use comity_app::{Node, ServingState, TaskFilter, TaskView};
-use comity_core::access::AccessedResource;
 use comity_core::approvals::approval::ApprovalId;
+use comity_core::audit::access::AccessedResource;
 use comity_core::list::EntryId;
 use comity_core::task::{TaskKind, Tick};
 use comity_core::{Cause, FieldProblem, MemberId, RecordId, SpiffeId, canonical};

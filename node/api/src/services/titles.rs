@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use comity_app::{Node, RecordTitle};
-use comity_core::access::AccessedResource;
+use comity_core::audit::access::AccessedResource;
 use comity_core::{FieldProblem, RecordId, Role};
 use comity_proto::v1;
 use tonic::{Request, Response, Status};

@@ -2,8 +2,8 @@
 
 use comity_app::{Cosigning, OfferedHead, Witnessing};
 use comity_core::FieldProblem;
-use comity_core::access::AccessLeaf;
-use comity_core::access::witness::{OPENINGS_MAX, Opening};
+use comity_core::audit::access::AccessLeaf;
+use comity_core::audit::access::witness::{OPENINGS_MAX, Opening};
 use comity_core::canonical::Hex32;
 use comity_core::checkpoint::SignedCheckpoint;
 use comity_proto::v1;

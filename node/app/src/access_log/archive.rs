@@ -7,8 +7,8 @@ use std::io;
 use std::ops::Range;
 use std::time::Duration;
 
-use comity_core::access::bundle::{Header, Shape};
-use comity_core::access::{AccessRecord, AccessedResource, ArchivedSegment, SEGMENT_ARCHIVED};
+use comity_core::audit::access::bundle::{Header, Shape};
+use comity_core::audit::access::{AccessRecord, AccessedResource, ArchivedSegment, SEGMENT_ARCHIVED};
 use comity_core::{FieldProblem, Timestamp, Violations};
 use comity_store::access_log::{AccessFilter, Order};
 use futures::TryStreamExt as _;

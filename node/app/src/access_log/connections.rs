@@ -1,8 +1,8 @@
 //! Records the certificate of a connection, and notices when a person's older key is used after a newer one.
 
-use comity_core::access::AccessRecord;
-use comity_core::access::certificate::{LoggedCertificate, Port};
-use comity_core::access::key_history::KeyUse;
+use comity_core::audit::access::AccessRecord;
+use comity_core::audit::access::certificate::{LoggedCertificate, Port};
+use comity_core::audit::access::key_history::KeyUse;
 use comity_core::{MemberId, SpiffeId, Timestamp};
 use comity_store::StoreError;
 use comity_store::used_keys::OlderKey;

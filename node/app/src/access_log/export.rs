@@ -5,8 +5,8 @@
 use std::fmt;
 use std::ops::Range;
 
-use comity_core::access::bundle::{self, Header, OlderHead, Shape};
-use comity_core::access::{PAGE_RECEIVED, PAGE_SENT};
+use comity_core::audit::access::bundle::{self, Header, OlderHead, Shape};
+use comity_core::audit::access::{PAGE_RECEIVED, PAGE_SENT};
 use comity_core::checkpoint::SignedCheckpoint;
 use comity_core::merkle::Subtree;
 use comity_core::reason::Reason;

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::time::Duration;
 
-use comity_core::access::{AccessLeaf, AccessRecord};
+use comity_core::audit::access::{AccessLeaf, AccessRecord};
 use comity_core::canonical::Hex32;
 use comity_core::checkpoint::SignedCheckpoint;
 use comity_store::access_log::{AccessFilter, Order, StoredLeaf};

@@ -3,7 +3,7 @@
 use std::sync::PoisonError;
 
 use comity_core::MemberId;
-use comity_core::access::{AccessRecord, AccessedResource, Outcome};
+use comity_core::audit::access::{AccessRecord, AccessedResource, Outcome};
 use comity_store::AccessLogError;
 
 use crate::access_log::AccessLog;
@@ -89,7 +89,7 @@ impl AccessLog {
             outcome: Outcome::Denied,
             reason: Some("NOT_RELEASED".to_owned()),
             touched,
-            ..AccessRecord::new(comity_system::now(), "this node", comity_core::access::NOT_RELEASED)
+            ..AccessRecord::new(comity_system::now(), "this node", comity_core::audit::access::NOT_RELEASED)
         };
         self.record_access(record).await
     }

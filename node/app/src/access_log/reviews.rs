@@ -1,7 +1,7 @@
 //! Auditors' sign-offs. Each is a leaf, and the store notes the one that reaches furthest, since leaves are archived.
 
-use comity_core::access::review::{REVIEW, Review, SIGNED_OFF, SignOff};
-use comity_core::access::{AccessRecord, AccessedResource};
+use comity_core::audit::access::review::{REVIEW, Review, SIGNED_OFF, SignOff};
+use comity_core::audit::access::{AccessRecord, AccessedResource};
 use comity_core::quarter::Quarter;
 use comity_core::reason::Reason;
 use comity_core::{FieldProblem, SpiffeId, Timestamp, Violations, canonical};

@@ -3,7 +3,7 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use comity_core::access::ArchivedSegment;
+use comity_core::audit::access::ArchivedSegment;
 use comity_core::reason::Reason;
 use comity_store::access_log::{AccessFilter, Order, StoredLeaf};
 

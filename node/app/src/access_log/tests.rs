@@ -1,4 +1,4 @@
-use comity_core::access::AccessRecord;
+use comity_core::audit::access::AccessRecord;
 use comity_core::testing::member;
 use comity_store::access_log::AccessFilter;
 
@@ -40,7 +40,7 @@ async fn only_counts_of_allowed_calls_are_routine() {
     let mut counts = vec![count.clone(), count.clone()];
     log.record_counts(&mut counts).await.unwrap();
     assert_eq!((counts.len(), log.access_log_size(), log.listed_leaves().await), (0, size + 2, listed));
-    counts.push(AccessRecord { outcome: comity_core::access::Outcome::Denied, ..count.clone() });
+    counts.push(AccessRecord { outcome: comity_core::audit::access::Outcome::Denied, ..count.clone() });
     log.record_counts(&mut counts).await.unwrap();
     log.record_access(count).await.unwrap();
     assert_eq!(log.listed_leaves().await, listed + 2);

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Mutex, PoisonError};
 
-use comity_core::access::{AccessRecord, AccessedResource, Outcome};
+use comity_core::audit::access::{AccessRecord, AccessedResource, Outcome};
 use comity_core::{MemberId, SpiffeId};
 use tokio::sync::Notify;
 

@@ -6,7 +6,7 @@
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 use comity_core::SpiffeId;
-use comity_core::access::{AccessRecord, AccessedResource};
+use comity_core::audit::access::{AccessRecord, AccessedResource};
 use comity_store::access_log::{AccessFilter, Head, Order};
 use tokio::sync::watch;
 

@@ -2,7 +2,7 @@
 //! itself. When it succeeds, it records how long the failure lasted.
 
 use comity_core::Timestamp;
-use comity_core::access::{AccessRecord, AccessedResource, LOG_WRITTEN_AGAIN};
+use comity_core::audit::access::{AccessRecord, AccessedResource, LOG_WRITTEN_AGAIN};
 use comity_store::access_log::WriteProblem;
 
 use crate::access_log::AccessLog;

@@ -4,9 +4,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::access::AccessedResource;
 use comity_core::approvals::action::{Action, BatchAction};
 use comity_core::approvals::approval::{CautionCode, ItemState};
+use comity_core::audit::access::AccessedResource;
 use comity_core::list::tabled_together::BallotClass;
 use comity_core::list::{Consequence, Motion};
 use comity_core::records::document::Document;

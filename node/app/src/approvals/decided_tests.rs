@@ -1,7 +1,7 @@
 //! What an approval shows after its decision, and on its further pages.
 
-use comity_core::access::AccessedResource;
 use comity_core::approvals::action::LogAction;
+use comity_core::audit::access::AccessedResource;
 use comity_core::testing::{member, proposal_id};
 use serde_json::json;
 

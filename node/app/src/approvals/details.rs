@@ -1,8 +1,8 @@
 //! Collects the details that an approver sees: the action, the old and the new text, and the partners affected.
 
-use comity_core::access::AccessedResource;
 use comity_core::approvals::action::{Action, BatchKind, CommandAction, PolicyAction, RecallAction, RecordAction};
 use comity_core::approvals::approval::Details;
+use comity_core::audit::access::AccessedResource;
 use comity_core::list::Statement;
 use comity_core::records::document::Document;
 use comity_core::records::proposal::PublicPart;

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::access::{AccessRecord, DeclaredLoss};
 use comity_core::approvals::action::{Action, RecordAction};
+use comity_core::audit::access::{AccessRecord, DeclaredLoss};
 use comity_core::canonical::Hex32;
 use comity_core::list::EntryId;
 use comity_core::personal_data::erasure::ErasureObstacle;

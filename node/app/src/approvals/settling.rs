@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use comity_core::SpiffeId;
-use comity_core::access::{APPROVAL_SETTLED, APPROVER_PREFIX, AccessRecord, AccessedResource};
 use comity_core::approvals::action::{Action, CommandAction};
 use comity_core::approvals::approval::LateEffect;
+use comity_core::audit::access::{APPROVAL_SETTLED, APPROVER_PREFIX, AccessRecord, AccessedResource};
 use comity_store::approvals::{Approval, ApprovalState};
 use tokio_util::sync::CancellationToken;
 

@@ -4,9 +4,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::access::AccessedResource;
 use comity_core::approvals::action::{Act, Action, RecallAction, RecordAction};
 use comity_core::approvals::approval::{BatchCounts, CautionCode};
+use comity_core::audit::access::AccessedResource;
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::{BallotId, EntryId, Motion};
 use comity_core::reason::Reason;

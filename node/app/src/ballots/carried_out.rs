@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::access::{AccessedResource, TABLED};
 use comity_core::approvals::action::CommandAction;
 use comity_core::approvals::outcome::{BallotAfter, NotInForce, Outcome};
+use comity_core::audit::access::{AccessedResource, TABLED};
 use comity_core::canonical::Hex32;
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::{BallotId, Measure, MeasureStanding};

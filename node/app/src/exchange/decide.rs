@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::access::TAKEN_BACK;
+use comity_core::audit::access::TAKEN_BACK;
 use comity_core::records::document::LinkTarget;
 use comity_core::sharing::no_access::NoAccess;
 use comity_core::sharing::release::{Party, ReleaseLevel};

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::access::AccessedResource;
+use comity_core::audit::access::AccessedResource;
 use comity_core::canonical;
 use comity_core::sharing::no_access::NoAccess;
 use comity_core::sharing::release::ReleaseLevel;

@@ -1,6 +1,6 @@
 //! Receiving: what partners' nodes release to this one.
 
-use comity_core::access::{self, AccessRecord, AccessedResource, ExchangedPage};
+use comity_core::audit::access::{self, AccessRecord, AccessedResource, ExchangedPage};
 use comity_core::dsse::Envelope;
 use comity_core::sharing::view::{
     self, Change, DiscoverView, PageStatement, ProvenItem, ReceiptStatement, SealedItem, sign_receipt, verify_page,

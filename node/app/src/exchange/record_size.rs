@@ -1,6 +1,6 @@
 //! Limits on the size of the access records of pages and of refusals.
 
-use comity_core::access::AccessedResource;
+use comity_core::audit::access::AccessedResource;
 
 /// The most reasons that the access record names for one item.
 pub(super) const REASONS_MAX: usize = 16;

@@ -2,7 +2,7 @@
 //! them.
 
 use comity_core::MemberId;
-use comity_core::access::AccessedResource;
+use comity_core::audit::access::AccessedResource;
 use comity_store::outbox::DeliveryCandidate;
 
 use crate::boxed::boxed;

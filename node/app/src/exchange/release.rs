@@ -10,7 +10,7 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::access::{AccessedResource, ExchangedPage};
+use comity_core::audit::access::{AccessedResource, ExchangedPage};
 use comity_core::canonical::Hex32;
 use comity_core::sharing::no_access::NoAccess;
 use comity_core::sharing::release::{Party, PartyStatus, ReleaseLevel};

@@ -1,5 +1,5 @@
-use comity_core::access::Outcome;
 use comity_core::approvals::approval::CautionCode;
+use comity_core::audit::access::Outcome;
 use comity_core::list::Ground;
 use comity_core::records::document::DocumentVersion;
 use comity_core::sharing::obstacle::Obstacle;

@@ -1,6 +1,6 @@
 //! The table of this member's people, and the checks against it.
 
-use comity_core::access::AccessedResource;
+use comity_core::audit::access::AccessedResource;
 use comity_core::reason::Reason;
 use comity_core::records::clearance::{Clearance, People};
 use comity_core::sharing::release::{RecordHeader, ReleaseLevel};

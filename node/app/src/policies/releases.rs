@@ -156,7 +156,7 @@ impl Policies {
         let found = found.filter(|(candidate, ..)| self.may_discover(officer, candidate));
         let (candidate, situation, delivery) = found.ok_or(AppError::NotFound(record.kind().as_str()))?;
         let mut explained = self.explain_rules(&party, &candidate, &situation);
-        let because = if candidate.taken_back { comity_core::access::TAKEN_BACK } else { "share-again" };
+        let because = if candidate.taken_back { comity_core::audit::access::TAKEN_BACK } else { "share-again" };
         // A level that the policy allows without the lower ones is shown as the policy has it.
         for state in explained.actions.iter_mut().take_while(|state| state.decision.allow) {
             if Some(state.action) > delivery.view() {

@@ -1,6 +1,6 @@
 //! Carries out the recalls of partners, and signs the answers.
 
-use comity_core::access::AccessedResource;
+use comity_core::audit::access::AccessedResource;
 use comity_core::dsse::Envelope;
 use comity_core::reason::Reason;
 use comity_core::sharing::recall::{Answer, AnswerStatement, sign_answer, verify_recall};

@@ -6,9 +6,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use comity_core::access::{APPROVER_PREFIX, AccessedResource, RECORD_ERASED};
 use comity_core::approvals::action::BulkErasure;
 use comity_core::approvals::outcome::Outcome;
+use comity_core::audit::access::{APPROVER_PREFIX, AccessedResource, RECORD_ERASED};
 use comity_core::canonical::Hex32;
 use comity_core::personal_data::erasure::{ErasureObstacle, ErasureResidue};
 use comity_core::records::document::Recall;

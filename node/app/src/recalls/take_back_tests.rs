@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::access::{AccessRecord, DeclaredLoss};
 use comity_core::approvals::approval::CautionCode;
+use comity_core::audit::access::{AccessRecord, DeclaredLoss};
 use comity_core::records::conditions::ConditionChange;
 use comity_core::records::document::{GrantDecision, IntendedUse};
 use comity_core::sharing::holder::HolderState::{self, Acknowledged, Retracting, Sent};

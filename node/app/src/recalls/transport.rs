@@ -1,6 +1,6 @@
 //! Carries recalls and their answers between nodes.
 
-use comity_core::access::AccessedResource;
+use comity_core::audit::access::AccessedResource;
 use comity_core::dsse::Envelope;
 use comity_core::sharing::recall::{RecallStatement, sign_recall, verify_answer};
 use comity_core::{FieldProblem, MemberId, Violations};

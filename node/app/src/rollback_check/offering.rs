@@ -6,7 +6,7 @@ use std::sync::PoisonError;
 
 use comity_consensus::AccessLogMark;
 use comity_core::MemberId;
-use comity_core::access::witness::{OPENINGS_MAX, Opening};
+use comity_core::audit::access::witness::{OPENINGS_MAX, Opening};
 use comity_core::canonical::Hex32;
 use comity_core::checkpoint::{Checkpoint, InvalidCheckpoint, SignedCheckpoint};
 use comity_core::members::genesis::Genesis;

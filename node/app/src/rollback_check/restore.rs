@@ -3,9 +3,11 @@
 
 use std::sync::PoisonError;
 
-use comity_core::access::{AccessRecord, AccessedResource, DeclaredLoss, LOST_RANGES_MAX, LostRange, log_origin};
 use comity_core::approvals::action::LogAction;
 use comity_core::approvals::outcome::{NodeAfterLoss, Outcome};
+use comity_core::audit::access::{
+    AccessRecord, AccessedResource, DeclaredLoss, LOST_RANGES_MAX, LostRange, log_origin,
+};
 use comity_core::checkpoint::Checkpoint;
 use comity_core::reason::Reason;
 use comity_core::{FieldProblem, MemberId, SpiffeId, Timestamp, Violations};

@@ -2,7 +2,7 @@
 //! own, an auditor confirms a change of the pinned keys, and a policy officer switches pinning on again.
 
 use comity_core::Role;
-use comity_core::access::certificate::KEY_PREFIX;
+use comity_core::audit::access::certificate::KEY_PREFIX;
 use comity_core::members::calendar::days_after;
 use comity_core::members::pins::PINS;
 use comity_core::task::{Deadline, TaskKind};

@@ -4,7 +4,7 @@
 
 use std::collections::HashMap;
 
-use comity_core::access::AccessedResource;
+use comity_core::audit::access::AccessedResource;
 use comity_core::canonical::Hex32;
 use comity_core::code::Code as _;
 use comity_core::task::{Deadline, TaskKind};

@@ -99,7 +99,7 @@ async fn what_is_hidden_adds_ends_and_counts_no_task_and_shown_titles_are_logged
     let open = proposal("Open").replace("confidential", "restricted");
     let open = node.records.create_record(&low, RecordKind::Proposal, open.as_bytes(), None).await.unwrap().id;
     let before = page(&node, &low, TaskFilter::default()).await;
-    assert_eq!(before.tasks[0].touched, [comity_core::access::AccessedResource::record(open, None).by("title")]);
+    assert_eq!(before.tasks[0].touched, [comity_core::audit::access::AccessedResource::record(open, None).by("title")]);
 
     let mut hidden = Vec::new();
     for _ in 0..12 {

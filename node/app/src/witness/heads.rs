@@ -1,6 +1,6 @@
 //! The checks of a witness that need no store: signatures, forks, and the count of cosignatures.
 
-use comity_core::access::witness::{Opening, OtherWitnesses, incarnation_of};
+use comity_core::audit::access::witness::{Opening, OtherWitnesses, incarnation_of};
 use comity_core::checkpoint::{Checkpoint, InvalidCheckpoint, SignedCheckpoint};
 use comity_core::members::roster::Voters;
 use comity_core::{FieldProblem, MemberId, TrustDomain, Violations};
@@ -83,7 +83,7 @@ pub(super) fn last_and_not_lost(heads: &[WitnessedLog]) -> [Vec<SignedCheckpoint
 
 #[cfg(test)]
 mod tests {
-    use comity_core::access::{AccessLeaf, AccessRecord, DeclaredLoss, log_origin};
+    use comity_core::audit::access::{AccessLeaf, AccessRecord, DeclaredLoss, log_origin};
     use comity_core::canonical::Hex32;
     use comity_core::members::genesis::Genesis;
     use comity_core::testing::{Federation, History, MemberKeys, Say, instant, member, roster_member};

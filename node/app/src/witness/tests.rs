@@ -1,4 +1,4 @@
-use comity_core::access::log_origin;
+use comity_core::audit::access::log_origin;
 use comity_core::checkpoint::{Checkpoint, SignedCheckpoint};
 use comity_core::merkle::{MerkleLog, leaf_hash};
 use comity_core::testing::{MemberKeys, member, roster_member};

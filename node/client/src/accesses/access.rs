@@ -2,7 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::access::{AccessRecord, AccessedResource, NOTHING_SHOWN, Outcome, PAGE_RECEIVED, PAGE_SENT, TABLED};
+use comity_core::audit::access::{
+    AccessRecord, AccessedResource, NOTHING_SHOWN, Outcome, PAGE_RECEIVED, PAGE_SENT, TABLED,
+};
 use comity_core::sharing::dossier::AUTHORITY_PREFIX;
 use comity_core::{MemberId, Role, Timestamp};
 

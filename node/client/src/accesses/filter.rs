@@ -1,6 +1,6 @@
 //! Which accesses a search finds, on a node and in a file.
 
-use comity_core::access::{AccessRecord, Outcome};
+use comity_core::audit::access::{AccessRecord, Outcome};
 use comity_core::{MemberId, Role, SpiffeId};
 use comity_proto::v1;
 use jiff::Timestamp;
@@ -58,7 +58,7 @@ impl AccessFilter {
 
 #[cfg(test)]
 mod tests {
-    use comity_core::access::AccessedResource;
+    use comity_core::audit::access::AccessedResource;
 
     use super::*;
 

@@ -4,8 +4,8 @@ use std::io::Read as _;
 use std::ops::ControlFlow;
 use std::path::Path;
 
-use comity_core::access::AccessLeaf;
-use comity_core::access::bundle::BundleVerifier;
+use comity_core::audit::access::AccessLeaf;
+use comity_core::audit::access::bundle::BundleVerifier;
 
 use super::filter::AccessFilter;
 use super::logged::LoggedAccess;

@@ -1,6 +1,6 @@
 //! A leaf of the access log as a node sends it for a proof.
 
-use comity_core::access::AccessLeaf;
+use comity_core::audit::access::AccessLeaf;
 use comity_core::canonical::Hex32;
 use comity_proto::v1;
 

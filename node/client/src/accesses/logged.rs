@@ -1,6 +1,6 @@
 //! An access record with its texts as they were logged, whether they are valid or not.
 
-use comity_core::access::AccessRecord;
+use comity_core::audit::access::AccessRecord;
 use comity_proto::v1;
 use jiff::Timestamp;
 use serde::Serialize;

@@ -81,7 +81,7 @@ impl<K: Ord> Tally<K> {
 
 #[cfg(test)]
 mod tests {
-    use comity_core::access::AccessRecord;
+    use comity_core::audit::access::AccessRecord;
 
     use super::*;
 

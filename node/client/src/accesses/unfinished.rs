@@ -84,7 +84,7 @@ impl UnfinishedCalls {
 #[cfg(test)]
 mod tests {
     use comity_core::Timestamp;
-    use comity_core::access::AccessRecord;
+    use comity_core::audit::access::AccessRecord;
 
     use super::*;
 

@@ -1,6 +1,6 @@
 //! Parses the thresholds file of `comity audit anomalies`.
 
-use comity_core::anomaly::{
+use comity_core::audit::anomaly::{
     DenialRun, FirstTimeReader, MassExport, OutOfHours, PolicyChangeThenReads, Rules, WINDOW_MAX,
 };
 use jiff::civil::Time;

@@ -7,7 +7,7 @@ use std::ops::ControlFlow;
 use std::path::PathBuf;
 use std::sync::mpsc::{self, IntoIter};
 
-use comity_core::access::AccessLeaf;
+use comity_core::audit::access::AccessLeaf;
 use comity_core::canonical::Hex32;
 
 use crate::accesses::in_file::each_leaf;

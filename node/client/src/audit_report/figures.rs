@@ -1,6 +1,6 @@
 //! What a report counts. A figure depends on one leaf alone, so that a search finds exactly the rows behind it.
 
-use comity_core::access::{
+use comity_core::audit::access::{
     APPROVAL_SETTLED, APPROVER_PREFIX, AccessRecord, AccessedResource, BEGIN_PREFIX, NOT_RELEASED, NOTHING_SHOWN,
     Outcome, PAGE_SENT, RECORD_ERASED, SEGMENT_ARCHIVED, TABLED,
 };

@@ -1,6 +1,6 @@
 //! Signs a report off, and reads the last sign-off.
 
-use comity_core::access::review::{Review, SignOff};
+use comity_core::audit::access::review::{Review, SignOff};
 use comity_core::canonical::Hex32;
 use comity_core::reason::Reason;
 use comity_core::{Timestamp, sha256};

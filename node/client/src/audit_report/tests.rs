@@ -1,5 +1,5 @@
-use comity_core::access::review::{Review, SIGNED_OFF};
-use comity_core::access::{
+use comity_core::audit::access::review::{Review, SIGNED_OFF};
+use comity_core::audit::access::{
     APPROVER_PREFIX, AccessRecord, AccessedResource, NOT_RELEASED, Outcome, RECORD_ERASED, TAKEN_BACK,
 };
 use comity_core::canonical::Hex32;
@@ -177,7 +177,8 @@ fn findings_go_into_the_file_once() {
 
 #[test]
 fn a_loss_counts_for_the_period_that_it_reaches_into_although_it_was_declared_later() {
-    let lost = vec![comity_core::access::LostRange { origin: "o".into(), first: 2, end: 9, root: Hex32([1; 32]) }];
+    let lost =
+        vec![comity_core::audit::access::LostRange { origin: "o".into(), first: 2, end: 9, root: Hex32([1; 32]) }];
     let loss = DeclaredLoss {
         incarnation: 2,
         lost,

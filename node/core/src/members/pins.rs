@@ -7,8 +7,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
-use crate::access::AccessedResource;
-use crate::access::certificate::KEY_PREFIX;
+use crate::audit::access::AccessedResource;
+use crate::audit::access::certificate::KEY_PREFIX;
 use crate::canonical::Hex32;
 use crate::members::spiffe::{Role, SpiffeId};
 use crate::rpc::{Admits, Rpc};

@@ -1,8 +1,10 @@
 //! A member's access log with fixed salts, and bundles from it.
 
 use super::{Federation, member, roster_member};
-use crate::access::bundle::{self, Header, OlderHead, Shape};
-use crate::access::{AccessLeaf, AccessRecord, AccessedResource, ExchangedPage, PAGE_RECEIVED, PAGE_SENT, log_origin};
+use crate::audit::access::bundle::{self, Header, OlderHead, Shape};
+use crate::audit::access::{
+    AccessLeaf, AccessRecord, AccessedResource, ExchangedPage, PAGE_RECEIVED, PAGE_SENT, log_origin,
+};
 use crate::canonical::Hex32;
 use crate::checkpoint::{Checkpoint, SignedCheckpoint};
 use crate::members::genesis::Genesis;

@@ -1,6 +1,6 @@
 //! What a caller gives to the task that writes.
 
-use comity_core::access::{AccessLeaf, AccessRecord, ArchivedSegment};
+use comity_core::audit::access::{AccessLeaf, AccessRecord, ArchivedSegment};
 use comity_core::canonical::Hex32;
 use tokio::sync::oneshot;
 

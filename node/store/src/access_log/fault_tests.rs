@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use comity_core::access::AccessRecord;
+use comity_core::audit::access::AccessRecord;
 
 use super::{AccessLogError, WriteProblem};
 use crate::error::StoreError;

@@ -1,6 +1,6 @@
 //! Which leaves to search for, and in which order.
 
-use comity_core::access::Outcome;
+use comity_core::audit::access::Outcome;
 use comity_core::{MemberId, Role, SpiffeId, Timestamp};
 
 /// What to search for. All conditions that are given must hold.

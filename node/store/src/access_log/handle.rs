@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use comity_core::KnownSync;
-use comity_core::access::{AccessLeaf, AccessRecord};
+use comity_core::audit::access::{AccessLeaf, AccessRecord};
 use tokio::sync::{Mutex, Notify, mpsc, oneshot, watch};
 use tokio::task::JoinHandle;
 

@@ -1,6 +1,6 @@
 //! Incarnations. A log that was restored continues under another origin, from the leaf on that declares what was lost.
 
-use comity_core::access::AccessRecord;
+use comity_core::audit::access::AccessRecord;
 
 use crate::access_log::append::DeclaredChange;
 use crate::access_log::handle::AccessLog;

@@ -6,7 +6,7 @@ use std::collections::{BTreeSet, HashMap};
 use std::io::Write as _;
 use std::ops::Range;
 
-use comity_core::access::{AccessRecord, Outcome};
+use comity_core::audit::access::{AccessRecord, Outcome};
 use comity_core::{MemberId, Role, SpiffeId};
 
 use crate::access_log::filter::{ActionFilter, Order};
@@ -389,7 +389,7 @@ pub(super) async fn check(
 #[cfg(test)]
 mod tests {
     use comity_core::Timestamp;
-    use comity_core::access::AccessedResource;
+    use comity_core::audit::access::AccessedResource;
 
     use super::*;
 

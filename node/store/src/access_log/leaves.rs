@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use comity_core::access::AccessLeaf;
+use comity_core::audit::access::AccessLeaf;
 use comity_core::canonical::Hex32;
 
 use crate::access_log::filter::Order;

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 
 use comity_core::Timestamp;
-use comity_core::access::AccessRecord;
+use comity_core::audit::access::AccessRecord;
 
 use crate::access_log::filter::{AccessFilter, Order};
 use crate::access_log::handle::AccessLog;

@@ -3,7 +3,7 @@
 
 use std::ops::Range;
 
-use comity_core::access::{AccessRecord, ArchivedSegment};
+use comity_core::audit::access::{AccessRecord, ArchivedSegment};
 use comity_core::canonical::Hex32;
 use comity_core::merkle::Frontier;
 

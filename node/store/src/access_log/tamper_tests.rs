@@ -5,7 +5,7 @@ mod kept;
 
 use std::path::Path;
 
-use comity_core::access::{AccessRecord, AccessedResource};
+use comity_core::audit::access::{AccessRecord, AccessedResource};
 use comity_core::canonical::Hex32;
 use comity_core::checkpoint::SignedCheckpoint;
 use comity_core::merkle::{self, Frontier};

@@ -2,7 +2,7 @@ mod archive;
 mod search;
 mod superseded;
 
-use comity_core::access::{AccessRecord, AccessedResource, DeclaredLoss, Outcome};
+use comity_core::audit::access::{AccessRecord, AccessedResource, DeclaredLoss, Outcome};
 use comity_core::canonical::Hex32;
 use comity_core::checkpoint::SignedCheckpoint;
 use comity_core::merkle;

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use comity_core::access::{AccessLeaf, AccessRecord, InvalidLeaf};
+use comity_core::audit::access::{AccessLeaf, AccessRecord, InvalidLeaf};
 use comity_core::canonical::Hex32;
 use sqlx::sqlite::SqliteError;
 

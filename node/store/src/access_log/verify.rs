@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use comity_core::access::{AccessLeaf, ArchivedSegment, InvalidLeaf};
+use comity_core::audit::access::{AccessLeaf, ArchivedSegment, InvalidLeaf};
 use comity_core::canonical::Hex32;
 use comity_core::checkpoint::SignedCheckpoint;
 use comity_core::merkle::Frontier;

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use comity_core::access::AccessLeaf;
+use comity_core::audit::access::AccessLeaf;
 use comity_core::merkle::Frontier;
 use tokio::sync::{Notify, mpsc, watch};
 

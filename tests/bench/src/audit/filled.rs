@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use comity_core::access::AccessLeaf;
+use comity_core::audit::access::AccessLeaf;
 use comity_core::canonical::Hex32;
 use comity_core::merkle::Frontier;
 use comity_tests::Problem;

@@ -1,7 +1,7 @@
 //! The access records that the benchmark appends.
 
 use comity_core::MemberId;
-use comity_core::access::{AccessRecord, AccessedResource};
+use comity_core::audit::access::{AccessRecord, AccessedResource};
 use comity_tests::Problem;
 
 pub(crate) fn member() -> Result<MemberId, Problem> {

@@ -7,7 +7,7 @@ use std::time::Instant;
 use comity_bench::process::cpu_seconds;
 use comity_bench::report::Row;
 use comity_core::MemberId;
-use comity_core::access::{PAGE_RECEIVED, PAGE_SENT};
+use comity_core::audit::access::{PAGE_RECEIVED, PAGE_SENT};
 use comity_demo::federation::Federation;
 use comity_store::{KeyFile, NationalStore, StoreLocation};
 use comity_tests::{Problem, stores};

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use comity_app::{AppError, ApprovalRequest, Decided, Node, Page};
-use comity_core::access::{self, AccessRecord, AccessedResource, Outcome};
+use comity_core::audit::access::{self, AccessRecord, AccessedResource, Outcome};
 use comity_core::members::genesis::{Genesis, GenesisDocument};
 use comity_core::{MemberId, SpiffeId, Tier, Timestamp};
 use comity_demo::federation::{Federation, Host};

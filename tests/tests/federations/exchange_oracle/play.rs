@@ -8,8 +8,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use comity_app::{AppError, NewGrant, Withdrawal};
-use comity_core::access::Outcome;
 use comity_core::approvals::action::{Action, RecordAction};
+use comity_core::audit::access::Outcome;
 use comity_core::records::document::{DocumentVersion, GrantDecision, Stance};
 use comity_core::{MemberId, RecordId, Timestamp};
 use proptest::sample::Index;
@@ -400,7 +400,7 @@ impl Play {
             let (underway, touched) = (page.sent, page.touched.clone());
             let receipt = to.receive(from.member(), page).await;
             let received = to.last_record("receive page", Outcome::Allowed, from.member()).await.unwrap();
-            let named = |touched: &[comity_core::access::AccessedResource]| -> Vec<_> {
+            let named = |touched: &[comity_core::audit::access::AccessedResource]| -> Vec<_> {
                 touched.iter().map(|t| (t.resource.clone(), t.version, t.view.clone())).collect()
             };
             assert_eq!(named(&received), named(&touched), "both logs say the same of a page");

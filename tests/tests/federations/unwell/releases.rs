@@ -3,7 +3,7 @@
 use comity_cli::Exit;
 use comity_core::Role::{Approver, Operator};
 use comity_core::Tier;
-use comity_core::access::PAGE_SENT;
+use comity_core::audit::access::PAGE_SENT;
 use comity_testkit::wait_until;
 use comity_tests::stores;
 use sqlx::Connection as _;

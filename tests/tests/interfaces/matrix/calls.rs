@@ -1,6 +1,6 @@
 //! The request for each method. It has real ids, documents and signatures, so that the outcome is meaningful.
 
-use comity_core::access::log_origin;
+use comity_core::audit::access::log_origin;
 use comity_core::canonical::{self, Hex32};
 use comity_core::checkpoint::{Checkpoint, SignedCheckpoint};
 use comity_core::list::{AttestTime, Command, CommandId, Ground, ListState, Motion, RevokeKeys, RotateKeys};

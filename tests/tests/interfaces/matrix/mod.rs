@@ -15,7 +15,7 @@ use std::time::Duration;
 
 use comity_api::table::{Listener, RPCS};
 use comity_core::Role::{self, Admin, Approver, Auditor, Node, Operator, Policy};
-use comity_core::access::Outcome;
+use comity_core::audit::access::Outcome;
 use comity_tests::stores;
 use futures::StreamExt as _;
 use tokio::sync::Mutex;

@@ -7,8 +7,8 @@ use std::time::Duration;
 
 use comity_api::table::{RPCS, Recording};
 use comity_app::WATCH_ENDED;
-use comity_core::access::certificate::LoggedCertificate;
-use comity_core::access::{AccessRecord, Outcome, PAGE_SENT};
+use comity_core::audit::access::certificate::LoggedCertificate;
+use comity_core::audit::access::{AccessRecord, Outcome, PAGE_SENT};
 use comity_core::dsse::Envelope;
 use comity_core::sharing::view::PageStatement;
 use comity_core::{MemberId, Role, Timestamp};

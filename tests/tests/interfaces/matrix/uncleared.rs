@@ -7,7 +7,7 @@ use std::time::Duration;
 use comity_api::table::{Listener, RPCS};
 use comity_core::MemberId;
 use comity_core::Role::{self, Operator, Policy};
-use comity_core::access::Outcome;
+use comity_core::audit::access::Outcome;
 use comity_identity::Authority;
 use comity_proto::v1;
 use comity_tests::stores;

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use comity_core::Role;
-use comity_core::access::Outcome;
+use comity_core::audit::access::Outcome;
 use comity_core::dsse::Envelope;
 use comity_demo::federation::Federation;
 use comity_proto::v1;

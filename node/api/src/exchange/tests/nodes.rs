@@ -11,7 +11,7 @@ use comity_app::{Keys, Node, NodeParts, load_policies};
 use comity_consensus::Consensus;
 use comity_consensus::cosign::Cosigner;
 use comity_consensus::simulation::Dialler;
-use comity_core::access::certificate::{LoggedCertificate, Port};
+use comity_core::audit::access::certificate::{LoggedCertificate, Port};
 use comity_core::canonical::Hex32;
 use comity_core::list::Submission;
 use comity_core::peer_problem::ExchangeProblem;

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use comity_app::{DraftTarget, DraftWrite, DraftWritten, Node};
-use comity_core::access::{AccessedResource, NOTHING_SHOWN};
+use comity_core::audit::access::{AccessedResource, NOTHING_SHOWN};
 use comity_core::members::pins::{NotAdmitted, Restriction};
 use comity_core::reason::Reason;
 use comity_core::records::proposal::Proposal;

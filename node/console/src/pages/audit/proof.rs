@@ -2,7 +2,7 @@
 
 use comity_client::accesses::{Seen, Touch};
 use comity_client::log_trust::{cosigned_checkpoint, prove};
-use comity_core::access::Attested;
+use comity_core::audit::access::Attested;
 use jiff::Timestamp;
 
 use super::question::Question;

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use comity_client::accesses::{Access, AccessFilter, Part, Touch, Watched, host};
 use comity_client::audit_report::{Figure, Section, Selection};
-use comity_core::access::Outcome;
-use comity_core::access::certificate::names_certificate;
+use comity_core::audit::access::Outcome;
+use comity_core::audit::access::certificate::names_certificate;
 use comity_core::list::EntryId;
 use comity_core::members::pins::{PINS, PINS_APPLIED, PINS_FROM_FILE};
 use comity_core::reason::Reason;

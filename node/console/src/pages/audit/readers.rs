@@ -120,7 +120,7 @@ fn extent(touch: &Touch) -> (u8, bool) {
 mod tests {
     use comity_client::accesses::Access;
     use comity_core::Timestamp;
-    use comity_core::access::{AccessRecord, AccessedResource, Outcome, PAGE_SENT};
+    use comity_core::audit::access::{AccessRecord, AccessedResource, Outcome, PAGE_SENT};
     use comity_core::sharing::dossier::AUTHORITY_PREFIX;
 
     use super::*;

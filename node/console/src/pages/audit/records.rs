@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, HashMap};
 use askama::Template;
 use comity_client::accesses::{Access, AccessFilter, each};
 use comity_client::answer::Titles;
-use comity_core::access::Outcome;
+use comity_core::audit::access::Outcome;
 use comity_core::{RecordId, Timestamp};
 use jiff::SignedDuration;
 

@@ -2,10 +2,10 @@
 
 use comity_client::accesses::{Part, Seen, Touch, Unsearched};
 use comity_client::answer::{BallotKind, DisplayNames, Titles};
-use comity_core::access::APPROVER_PREFIX;
-use comity_core::access::NOTHING_SHOWN;
-use comity_core::access::certificate::{ISSUED_PREFIX, KEY_PREFIX, SERIAL_PREFIX};
-use comity_core::access::review::{CHECKPOINT_PREFIX, REPORT_PREFIX};
+use comity_core::audit::access::APPROVER_PREFIX;
+use comity_core::audit::access::NOTHING_SHOWN;
+use comity_core::audit::access::certificate::{ISSUED_PREFIX, KEY_PREFIX, SERIAL_PREFIX};
+use comity_core::audit::access::review::{CHECKPOINT_PREFIX, REPORT_PREFIX};
 use comity_core::rpc::Rpc;
 use comity_core::{RecordId, Role, SpiffeId};
 
@@ -215,7 +215,7 @@ pub(super) fn action(language: Language, action: &str) -> Cell {
             Language::French => rpc.french.into(),
         };
     }
-    if let Some(call) = action.strip_prefix(comity_core::access::BEGIN_PREFIX) {
+    if let Some(call) = action.strip_prefix(comity_core::audit::access::BEGIN_PREFIX) {
         return fill(Words::of(language).began, &[&self::action(language, call).text]).into();
     }
     if let Some(page) = action.strip_prefix("console page ") {
@@ -331,7 +331,7 @@ fn short(text: &str) -> String {
 mod tests {
     use comity_client::accesses::Access;
     use comity_core::Timestamp;
-    use comity_core::access::{AccessRecord, AccessedResource, Outcome, PAGE_SENT};
+    use comity_core::audit::access::{AccessRecord, AccessedResource, Outcome, PAGE_SENT};
 
     use super::*;
 

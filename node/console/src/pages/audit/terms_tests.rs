@@ -5,9 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use comity_core::access::certificate::{PRESENTED, Port};
-use comity_core::access::review::{REVIEW, SIGNED_OFF};
-use comity_core::access::{LOG_WRITTEN_AGAIN, PAGE_RECEIVED, PAGE_SENT, SEGMENT_ARCHIVED, TABLED};
+use comity_core::audit::access::certificate::{PRESENTED, Port};
+use comity_core::audit::access::review::{REVIEW, SIGNED_OFF};
+use comity_core::audit::access::{LOG_WRITTEN_AGAIN, PAGE_RECEIVED, PAGE_SENT, SEGMENT_ARCHIVED, TABLED};
 use comity_core::members::pins::{PINS, PINS_APPLIED, PINS_FROM_FILE, PinEvent};
 use comity_core::reason::Reason;
 use comity_core::sharing::recall;

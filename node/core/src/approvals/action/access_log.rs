@@ -3,10 +3,10 @@
 use serde::{Deserialize, Serialize};
 
 use crate::Role;
-use crate::access::LostRange;
 use crate::approvals::action::about::About;
 use crate::approvals::action::act::{Act, ActKind};
 use crate::approvals::approval_kind::ApprovalKind;
+use crate::audit::access::LostRange;
 
 /// An action on the access log that needs two people.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

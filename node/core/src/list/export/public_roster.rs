@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::access::{LogParty, LogRoster};
+use crate::audit::access::{LogParty, LogRoster};
 use crate::dsse::PublicKey;
 use crate::list::{PublishedEvent, PublishedMember};
 use crate::members::contact::Contact;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::Timestamp;
-use crate::access::LogRoster;
+use crate::audit::access::LogRoster;
 use crate::canonical::Hex32;
 use crate::checkpoint::SignedCheckpoint;
 use crate::dsse::PublicKey;

@@ -1,7 +1,7 @@
 use super::in_force::{PinsInForce, PinsVersion};
 use super::*;
 use crate::Timestamp;
-use crate::access::AccessRecord;
+use crate::audit::access::AccessRecord;
 use crate::rpc::{Listener, RPCS};
 
 fn key(n: u8) -> Hex32 {

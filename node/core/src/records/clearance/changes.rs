@@ -6,7 +6,7 @@ use std::cmp::Ordering;
 use std::collections::BTreeSet;
 
 use super::{People, Person};
-use crate::access::AccessedResource;
+use crate::audit::access::AccessedResource;
 
 /// So many fit into a leaf.
 const CHANGES_MAX: usize = 900;
@@ -95,6 +95,6 @@ mod tests {
         let changes =
             People { people: (0..People::MAX_PEOPLE).map(row).collect(), ..before.clone() }.changes_since(&before);
         assert_eq!(changes.last().unwrap().because, ["1100"]);
-        assert!(crate::canonical::to_vec(&changes).len() < crate::access::bundle::RECORD_MAX_BYTES * 3 / 4);
+        assert!(crate::canonical::to_vec(&changes).len() < crate::audit::access::bundle::RECORD_MAX_BYTES * 3 / 4);
     }
 }

@@ -1,6 +1,6 @@
 //! Changes the stored data about archived segments and incarnations at a thousand places.
 
-use comity_core::access::{ArchivedSegment, DeclaredLoss, SEGMENT_ARCHIVED};
+use comity_core::audit::access::{ArchivedSegment, DeclaredLoss, SEGMENT_ARCHIVED};
 
 use super::*;
 

@@ -1,6 +1,6 @@
 //! Archiving leaves.
 
-use comity_core::access::ArchivedSegment;
+use comity_core::audit::access::ArchivedSegment;
 
 use super::*;
 
@@ -33,7 +33,7 @@ async fn archiving_leaves_changes_no_proof() {
     let segment = |first, end| ArchivedSegment { first, end, file: format!("{first}.bundle"), digest: Hex32([4; 32]) };
     let said = |segment: ArchivedSegment| AccessRecord {
         archived: Some(segment),
-        ..AccessRecord::new(at(1), "a test", comity_core::access::SEGMENT_ARCHIVED)
+        ..AccessRecord::new(at(1), "a test", comity_core::audit::access::SEGMENT_ARCHIVED)
     };
     for (first, end) in [(1, 9), (0, 0), (0, 43), (0, before.size), (0, before.size + 9)] {
         assert!(log.archive(said(segment(first, end))).await.is_err(), "{first} to {end}");

@@ -1,6 +1,6 @@
 //! Searching leaves, and the index for it.
 
-use comity_core::access::ArchivedSegment;
+use comity_core::audit::access::ArchivedSegment;
 use comity_core::{Role, Timestamp};
 
 use super::*;

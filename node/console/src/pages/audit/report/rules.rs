@@ -1,6 +1,6 @@
 //! The rules for anomalies that a report has applied.
 
-use comity_core::anomaly::{AppliedRule, Rule};
+use comity_core::audit::anomaly::{AppliedRule, Rule};
 
 use crate::language::Language;
 use crate::parts::Table;

@@ -2,7 +2,7 @@
 
 use comity_client::answer::Titles;
 use comity_client::audit_report::{Counted, Figure, Report, Section};
-use comity_core::anomaly::{Finding, Identity, Rule};
+use comity_core::audit::anomaly::{Finding, Identity, Rule};
 use comity_core::members::pins::{PINS, PinEvent};
 use comity_core::records::clearance::changes::ClearanceEvent;
 use comity_core::{Role, SpiffeId, Timestamp};

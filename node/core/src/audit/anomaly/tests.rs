@@ -1,6 +1,6 @@
 use super::*;
-use crate::access::{AccessedResource, NOT_RELEASED, Outcome, TAKEN_BACK};
-use crate::anomaly::access::READS;
+use crate::audit::access::{AccessedResource, NOT_RELEASED, Outcome, TAKEN_BACK};
+use crate::audit::anomaly::access::READS;
 use crate::members::spiffe::SpiffeId;
 use crate::timestamp::Timestamp;
 
@@ -138,7 +138,7 @@ fn memory_is_bounded_and_forgotten_identities_are_counted() {
 
 #[test]
 fn a_connection_ends_no_run_of_denials_and_an_older_key_counts_on_its_own_port() {
-    use crate::access::certificate::{LoggedCertificate, Port};
+    use crate::audit::access::certificate::{LoggedCertificate, Port};
     let denial_run = Some(DenialRun { denials: 5, window_micros: 10 * MINUTE });
     let mut detector = Detector::new(Rules { denial_run, older_key: true, ..Rules::default() });
     let (now, who) = (at("2026-11-23T09:00:00Z"), "spiffe://fr.comity.example/approver/desk-2".parse().ok());
@@ -159,7 +159,7 @@ fn a_connection_ends_no_run_of_denials_and_an_older_key_counts_on_its_own_port()
 
 #[test]
 fn a_known_key_on_another_port_and_its_renewals_are_no_finding() {
-    use crate::access::certificate::{LoggedCertificate, Port};
+    use crate::audit::access::certificate::{LoggedCertificate, Port};
     let now = at("2026-11-23T09:00:00Z");
     let log = [(Port::Operator, 1), (Port::Operator, 2), (Port::Console, 1), (Port::Console, 3)].map(|(port, key)| {
         let key = crate::canonical::Hex32([key; 32]);

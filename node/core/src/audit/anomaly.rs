@@ -19,8 +19,8 @@ pub use self::keys::NewKey;
 pub use self::rules::{
     AppliedRule, DenialRun, FirstTimeReader, MassExport, OutOfHours, PolicyChangeThenReads, Rule, Rules,
 };
-use crate::access::AccessRecord;
-use crate::access::certificate::Port;
+use crate::audit::access::AccessRecord;
+use crate::audit::access::certificate::Port;
 
 use self::access::Access;
 use self::change::Changes;

@@ -1,8 +1,8 @@
 //! The findings of the rules that count accesses within a window.
 
-use crate::anomaly::finding::{Finding, Identity, span};
-use crate::anomaly::rules::{DenialRun, MassExport, OutOfHours, Rule};
-use crate::anomaly::track::Episode;
+use crate::audit::anomaly::finding::{Finding, Identity, span};
+use crate::audit::anomaly::rules::{DenialRun, MassExport, OutOfHours, Rule};
+use crate::audit::anomaly::track::Episode;
 use crate::count::counted;
 use crate::timestamp::Timestamp;
 

@@ -1,8 +1,8 @@
 //! The parts of a bundle's body, for a writer that has the leaves and the stored hashes.
 
-use crate::access::AccessLeaf;
-use crate::access::bundle::format::RUN_LEAVES;
-use crate::access::bundle::header::{Header, Shape};
+use crate::audit::access::AccessLeaf;
+use crate::audit::access::bundle::format::RUN_LEAVES;
+use crate::audit::access::bundle::header::{Header, Shape};
 use crate::canonical::Hex32;
 use crate::merkle::{MerkleLog, Subtree};
 

@@ -5,8 +5,8 @@
 
 use std::collections::BTreeMap;
 
-use crate::access::bundle::{InvalidBundle, LeafBytes, Proven};
-use crate::access::{AccessRecord, PAGE_RECEIVED, PAGE_SENT};
+use crate::audit::access::bundle::{InvalidBundle, LeafBytes, Proven};
+use crate::audit::access::{AccessRecord, PAGE_RECEIVED, PAGE_SENT};
 use crate::canonical::Hex32;
 use crate::members::member::MemberId;
 use crate::records::record::VersionId;

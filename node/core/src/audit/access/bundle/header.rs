@@ -1,6 +1,6 @@
 //! The beginning of a bundle: a few lines of text, the signed checkpoint, and the proofs for earlier checkpoints.
 
-use crate::access::bundle::format::{FORMAT, InvalidBundle, NOTE_MAX_BYTES, OLDER_MAX, SIZE_MAX};
+use crate::audit::access::bundle::format::{FORMAT, InvalidBundle, NOTE_MAX_BYTES, OLDER_MAX, SIZE_MAX};
 use crate::canonical::Hex32;
 use crate::checkpoint::SignedCheckpoint;
 use crate::timestamp::Timestamp;

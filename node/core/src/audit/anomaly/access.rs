@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use crate::access::{AccessRecord, AccessedResource, NOT_RELEASED, NOTHING_SHOWN, Outcome, PAGE_SENT};
-use crate::anomaly::finding::Identity;
-use crate::anomaly::track::{Shown, Weight};
+use crate::audit::access::{AccessRecord, AccessedResource, NOT_RELEASED, NOTHING_SHOWN, Outcome, PAGE_SENT};
+use crate::audit::anomaly::finding::Identity;
+use crate::audit::anomaly::track::{Shown, Weight};
 use crate::list::BallotId;
 use crate::members::member::MemberId;
 use crate::members::spiffe::Role;

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::access::{AccessRecord, AccessedResource};
+use crate::audit::access::{AccessRecord, AccessedResource};
 use crate::canonical::Hex32;
 use crate::members::spiffe::SpiffeId;
 use crate::quarter::Quarter;

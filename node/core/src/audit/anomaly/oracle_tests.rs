@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use proptest::prelude::*;
 
 use super::*;
-use crate::access::{AccessedResource, Outcome, PAGE_SENT};
-use crate::anomaly::access::READS;
+use crate::audit::access::{AccessedResource, Outcome, PAGE_SENT};
+use crate::audit::anomaly::access::READS;
 use crate::members::member::MemberId;
 use crate::members::spiffe::SpiffeId;
 use crate::records::record::RecordId;

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use crate::access::origin::parse_log_origin;
-use crate::access::quorum::witnesses_needed;
+use crate::audit::access::origin::parse_log_origin;
+use crate::audit::access::quorum::witnesses_needed;
 use crate::checkpoint::{InvalidCheckpoint, SignedCheckpoint};
 use crate::dsse::PublicKey;
 use crate::members::genesis::{Genesis, RosterMember};
@@ -179,7 +179,7 @@ pub enum Unattested {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::access::log_origin;
+    use crate::audit::access::log_origin;
     use crate::canonical::Hex32;
     use crate::checkpoint::Checkpoint;
     use crate::testing::Federation;

@@ -1,7 +1,7 @@
 use proptest::prelude::*;
 
 use super::*;
-use crate::access::LogRoster;
+use crate::audit::access::LogRoster;
 use crate::canonical::Hex32;
 use crate::checkpoint::SignedCheckpoint;
 use crate::merkle;
@@ -37,7 +37,7 @@ proptest! {
         let (proven, numbers) = read(&log.range(&federation, first, end, &olds), piece, &(0..=size).collect::<Vec<_>>()).unwrap();
         prop_assert_eq!(numbers, (first..end).collect::<Vec<_>>());
         // Compare with the root over all leaves up to that size. For a long log, only at some sizes.
-        let hashes: Vec<Hex32> = log.leaves.iter().map(crate::access::AccessLeaf::hash).collect();
+        let hashes: Vec<Hex32> = log.leaves.iter().map(crate::audit::access::AccessLeaf::hash).collect();
         for (at, root) in proven.roots.iter().step_by(1 + size as usize / 100) {
             prop_assert_eq!(*root, merkle::root_of(hashes.iter().take(*at as usize).copied()), "at {}", at);
         }

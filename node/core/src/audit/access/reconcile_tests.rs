@@ -3,8 +3,8 @@ use std::collections::BTreeSet;
 use proptest::prelude::*;
 
 use super::*;
-use crate::access::bundle::BundleVerifier;
-use crate::access::{AccessRecord, AccessedResource, ExchangedPage};
+use crate::audit::access::bundle::BundleVerifier;
+use crate::audit::access::{AccessRecord, AccessedResource, ExchangedPage};
 use crate::testing::{AccessLogOf, Federation, instant, member};
 
 fn side(log: &AccessLogOf, partner: &str, first: u64) -> Side {

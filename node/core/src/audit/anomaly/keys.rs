@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, VecDeque};
 
 use serde::Serialize;
 
-use crate::access::AccessRecord;
-use crate::access::certificate::{LoggedCertificate, Port};
-use crate::access::key_history::{KeyHistory, KeyUse};
-use crate::anomaly::finding::{Finding, IDENTITIES_MAX, Identity};
-use crate::anomaly::rules::Rule;
+use crate::audit::access::AccessRecord;
+use crate::audit::access::certificate::{LoggedCertificate, Port};
+use crate::audit::access::key_history::{KeyHistory, KeyUse};
+use crate::audit::anomaly::finding::{Finding, IDENTITIES_MAX, Identity};
+use crate::audit::anomaly::rules::Rule;
 use crate::canonical::Hex32;
 use crate::members::spiffe::SpiffeId;
 use crate::timestamp::Timestamp;

@@ -1,12 +1,14 @@
-//! Verifies a bundle from pieces of any size. It trusts only the signed checkpoint: [`LogRoster::attest`](crate::access::LogRoster::attest)
+//! Verifies a bundle from pieces of any size. It trusts only the signed checkpoint: [`LogRoster::attest`](crate::audit::access::LogRoster::attest)
 //! checks who signed that.
 
 use std::collections::BTreeMap;
 
-use crate::access::bundle::format::{FORMAT, HEADER_MAX_BYTES, InvalidBundle, RECORD_MAX_BYTES, RUN_LEAVES, SIZE_MAX};
-use crate::access::bundle::header::{Header, Lines, OlderHead, Shape};
-use crate::access::bundle::write::{hashes_after_run, hashes_before, run_end};
-use crate::access::{AccessLeaf, AccessRecord};
+use crate::audit::access::bundle::format::{
+    FORMAT, HEADER_MAX_BYTES, InvalidBundle, RECORD_MAX_BYTES, RUN_LEAVES, SIZE_MAX,
+};
+use crate::audit::access::bundle::header::{Header, Lines, OlderHead, Shape};
+use crate::audit::access::bundle::write::{hashes_after_run, hashes_before, run_end};
+use crate::audit::access::{AccessLeaf, AccessRecord};
 use crate::canonical::Hex32;
 use crate::checkpoint::SignedCheckpoint;
 use crate::merkle::{self, Frontier, Subtree, inclusion_path_len};

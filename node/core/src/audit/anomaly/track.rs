@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use crate::anomaly::finding::{Finding, IDENTITIES_MAX, Identity, LEAVES_MAX, WINDOW_MAX};
-use crate::anomaly::rules::Rule;
+use crate::audit::anomaly::finding::{Finding, IDENTITIES_MAX, Identity, LEAVES_MAX, WINDOW_MAX};
+use crate::audit::anomaly::rules::Rule;
 use crate::list::BallotId;
 use crate::records::record::RecordId;
 use crate::timestamp::Timestamp;

@@ -4,7 +4,7 @@ use std::fmt;
 
 use serde::{Serialize, Serializer};
 
-use crate::anomaly::rules::Rule;
+use crate::audit::anomaly::rules::Rule;
 use crate::count::counted;
 use crate::members::member::MemberId;
 use crate::members::spiffe::SpiffeId;

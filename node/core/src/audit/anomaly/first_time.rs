@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use crate::anomaly::finding::{Finding, IDENTITIES_MAX, Identity, span};
-use crate::anomaly::rules::{FirstTimeReader, Rule};
+use crate::audit::anomaly::finding::{Finding, IDENTITIES_MAX, Identity, span};
+use crate::audit::anomaly::rules::{FirstTimeReader, Rule};
 use crate::timestamp::Timestamp;
 
 #[derive(Debug, Default)]

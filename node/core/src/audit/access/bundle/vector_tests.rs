@@ -1,7 +1,7 @@
 //! The test vectors in the documentation: this code writes exactly the same bytes, and verifies them.
 
 use super::*;
-use crate::access::LogRoster;
+use crate::audit::access::LogRoster;
 use crate::members::genesis::Genesis;
 use crate::testing::{AccessLogOf, Federation, member};
 
@@ -50,7 +50,7 @@ fn this_code_verifies_the_test_vectors() {
 fn write_the_vectors() {
     use std::io::Write as _;
     for (name, bytes) in made() {
-        let path = format!("{}/src/access/vectors/{name}", env!("CARGO_MANIFEST_DIR"));
+        let path = format!("{}/src/audit/access/vectors/{name}", env!("CARGO_MANIFEST_DIR"));
         let mut file = std::fs::OpenOptions::new().write(true).create(true).truncate(true).open(path).unwrap();
         file.write_all(&bytes).unwrap();
     }

@@ -5,7 +5,7 @@ use proptest::prelude::*;
 use proptest::test_runner::Config;
 
 use super::*;
-use crate::access::{AccessLeaf, Attested, LogRoster};
+use crate::audit::access::{AccessLeaf, Attested, LogRoster};
 use crate::testing::{AccessLogOf, Federation, member, tries};
 
 /// Everything that a bundle proves: whose log it is, its checkpoint, its leaves. The number of cosignatures is not part of it: anybody can

@@ -1,7 +1,7 @@
 //! The certificate of a connection, as the access log names it. It is written into fields that every released verifier
 //! reads.
 
-use crate::access::{AccessRecord, AccessedResource};
+use crate::audit::access::{AccessRecord, AccessedResource};
 use crate::canonical::Hex32;
 use crate::rpc::Listener;
 use crate::timestamp::Timestamp;

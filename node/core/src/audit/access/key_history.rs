@@ -3,7 +3,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::access::certificate::LoggedCertificate;
+use crate::audit::access::certificate::LoggedCertificate;
 use crate::canonical::Hex32;
 use crate::timestamp::Timestamp;
 

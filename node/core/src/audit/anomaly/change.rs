@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::access::Outcome;
-use crate::anomaly::access::Access;
-use crate::anomaly::finding::{Finding, IDENTITIES_MAX, Identity, LEAVES_MAX, span};
-use crate::anomaly::rules::{PolicyChangeThenReads, Rule};
+use crate::audit::access::Outcome;
+use crate::audit::anomaly::access::Access;
+use crate::audit::anomaly::finding::{Finding, IDENTITIES_MAX, Identity, LEAVES_MAX, span};
+use crate::audit::anomaly::rules::{PolicyChangeThenReads, Rule};
 use crate::members::member::MemberId;
 use crate::records::record::RecordId;
 use crate::timestamp::Timestamp;
