@@ -26,7 +26,7 @@ use comity_core::approvals::approval::ApprovalId;
 use comity_core::approvals::approval::CautionCode;
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::Command;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_identity::SigningKeyFile;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;

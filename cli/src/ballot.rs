@@ -14,7 +14,7 @@ use comity_client::answer::{Ballot, BallotError, BallotFilter, BallotState};
 use comity_client::{BallotAction, Node, signing};
 use comity_core::MemberId;
 use comity_core::list::{BallotAnswer, Choice};
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_offline::failure::Failure;
 
 use self::chosen::{ManyBallots, Named};

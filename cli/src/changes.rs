@@ -7,7 +7,7 @@ use std::time::Duration;
 use clap::Args;
 use comity_client::CallError;
 use comity_client::answer::RecordFeed;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_offline::failure::Failure;
 use comity_offline::output::json_line;
 use comity_offline::page::clean;

@@ -7,7 +7,7 @@ use comity_client::wire::text_or_empty;
 use comity_core::RecordId;
 use comity_core::edtf::PartialDate;
 use comity_core::list::EntryId;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_offline::failure::Failure;
 use comity_offline::page::table;
 use jiff::civil::Date;

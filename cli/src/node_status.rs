@@ -9,7 +9,7 @@ use comity_client::answer::{
     StoreKeyRotation,
 };
 use comity_core::counted;
-use comity_core::disk_usage::ByteSize;
+use comity_core::messages::disk_usage::ByteSize;
 use comity_offline::failure::Failure;
 use comity_offline::output::Format;
 use comity_offline::page::{Page, Style, table};
@@ -373,7 +373,7 @@ fn witnessed(node: &NodeStatus) -> String {
 #[cfg(test)]
 mod tests {
     use comity_client::Coded;
-    use comity_core::warning::Warning;
+    use comity_core::messages::warning::Warning;
 
     use super::*;
 

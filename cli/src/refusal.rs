@@ -2,7 +2,7 @@
 
 use comity_client::{CallError, InvalidField, Refusal, StatusCode as Code};
 use comity_core::FieldProblem;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 

@@ -4,7 +4,7 @@ use clap::{Subcommand, ValueEnum};
 use comity_client::Node;
 use comity_client::answer::{Approval, NewReleaseRequest, OnwardRelease, ReleaseState, ReleaseTerms, Titles};
 use comity_client::wire::text_or_empty;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::records::document::{IntendedUse, Purpose};
 use comity_core::{MemberId, RecordId};
 use comity_offline::failure::Failure;

@@ -7,7 +7,7 @@ use clap::builder::PossibleValuesParser;
 use clap::{Args, Subcommand};
 use comity_client::answer::{Task, TaskFilter};
 use comity_core::code::Code as _;
-use comity_core::task::{Remedy, TaskKind, Tick};
+use comity_core::messages::task::{Remedy, TaskKind, Tick};
 use comity_core::{MemberId, counted};
 use comity_offline::failure::Failure;
 use comity_offline::page::{Page, one_line};

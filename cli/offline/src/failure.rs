@@ -5,7 +5,7 @@
 use std::fmt;
 
 use comity_core::Violations;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_system::file::Unreadable;
 use comity_system::roster_files::RosterFileError;
 

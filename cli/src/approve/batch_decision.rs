@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 use comity_client::answer::{Approval, ApprovalSet, ApprovalState, BatchItem, ItemState};
 use comity_client::{BatchToSign, CallError, Node};
 use comity_core::counted;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use comity_offline::page::clean;

@@ -4,8 +4,8 @@ use comity_client::Coded;
 use comity_client::answer::{Approval, ApprovalState};
 use comity_core::approvals::approval::{ApprovalId, LateEffect};
 use comity_core::approvals::outcome::{NodeAfterLoss, Outcome};
+use comity_core::messages::reason::Reason;
 use comity_core::personal_data::erasure::ErasureResidue;
-use comity_core::reason::Reason;
 
 const CORRECT_VOTE: &str = "an operator replaces the vote that counts: comity ballot vote ... --correct";
 

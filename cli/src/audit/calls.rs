@@ -1,6 +1,6 @@
 //! The names of calls in the access log, so that a call can be typed in any letter case and without its service.
 
-use comity_core::rpc::RPCS;
+use comity_core::messages::rpc::RPCS;
 
 /// An action's name as the log writes it. Actions that are not RPCs, such as `handshake`, are in lower case.
 pub(super) fn action(typed: &str) -> String {

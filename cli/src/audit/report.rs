@@ -6,7 +6,7 @@ use clap::Args;
 use comity_client::audit_report::{self, Counted, LogState, Report, ReportOptions, Section};
 use comity_client::log_trust::NotProven;
 use comity_core::audit::anomaly::AppliedRule;
-use comity_core::rpc::Rpc;
+use comity_core::messages::rpc::Rpc;
 use comity_core::{Timestamp, counted};
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;

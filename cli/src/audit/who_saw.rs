@@ -5,7 +5,7 @@ use std::str::FromStr;
 use comity_client::accesses::{Part, Touch, Watched};
 use comity_core::RecordId;
 use comity_core::counted;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use comity_offline::page::Style;

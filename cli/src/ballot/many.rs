@@ -7,7 +7,7 @@ use comity_client::{BallotAction, signing};
 use comity_core::counted;
 use comity_core::list::tabled_together::BallotClass;
 use comity_core::list::{BallotId, Choice, Command};
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use comity_offline::page::{Style, table};

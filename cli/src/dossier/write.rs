@@ -9,7 +9,7 @@ use comity_client::list_export::NoList;
 use comity_core::approvals::action::{Action, RecordAction};
 use comity_core::approvals::approval::{ApprovalId, Details};
 use comity_core::counted;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::sharing::dossier::Selection;
 use comity_dossier::{STATEMENT, is_ending, material_path};
 use comity_intake::{Material, NewBag};

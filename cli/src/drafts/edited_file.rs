@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use comity_client::answer::Draft;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::records::proposal::Proposal;
 use comity_core::{RecordId, RecordKind, VersionId};
 use comity_import::{DayOrder, Grid, GridRow, Hints, Unclear};

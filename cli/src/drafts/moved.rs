@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_client::answer::Draft;
 use comity_core::RecordId;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 
 use super::columns::{COLUMNS, Column};
 use super::fields::Fields;

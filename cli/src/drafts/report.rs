@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use comity_client::answer::{Draft, DraftWrite};
 use comity_core::list::EntryId;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::records::proposal::Proposal;
 use comity_core::{MemberId, RecordId};
 use comity_offline::member_codes::in_cell;

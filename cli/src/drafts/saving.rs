@@ -6,7 +6,7 @@ use clap::Args;
 use comity_client::Node;
 use comity_client::answer::{DraftWrite, DraftWritten};
 use comity_core::counted;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use serde::Serialize;

@@ -1,5 +1,5 @@
 use comity_client::answer::{Draft, DraftWrite, RecordState};
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::records::proposal::{Involvement, Proposal};
 use comity_core::{RecordId, RecordKind, VersionId};
 use comity_import::spreadsheet::{Field, NewDraft};

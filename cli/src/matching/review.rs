@@ -4,7 +4,7 @@ use std::io;
 
 use comity_client::Node;
 use comity_client::answer::{Candidate, Entry, ImportedRecord, MatchDecision, MatchedSubject, NewMatchDecision};
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::subjects::subject::{SourceRecord, Subject};
 use comity_offline::failure::Failure;
 

@@ -9,7 +9,7 @@ use comity_core::Role;
 use comity_core::dsse::{EnvelopeSignature, PublicKey};
 use comity_core::list::{Command, EnrollPerson, RequireSignatures, RevokeKeys, RevokePerson, RotateKeys};
 use comity_core::members::roster::PersonName;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_identity::SigningKeyFile;
 use comity_identity::decision_key::{DecisionKey, KeyPlace};
 use comity_offline::failure::Failure;

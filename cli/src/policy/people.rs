@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use comity_client::StatusCode;
 use comity_client::answer::Policy;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::records::clearance::People;
 use comity_core::records::marking::Compartment;
 use comity_core::{SpiffeId, Tier};

@@ -3,8 +3,8 @@
 
 use comity_client::answer::{Approval, LostRecords, NodeStatus, Recall, ReportedTerms, WithheldShare};
 use comity_core::MemberId;
+use comity_core::messages::warning::Warning;
 use comity_core::sharing::holder::AfterRestore;
-use comity_core::warning::Warning;
 use comity_offline::failure::Failure;
 use comity_offline::page::{Page, Style, one_line, table};
 

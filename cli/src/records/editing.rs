@@ -4,7 +4,7 @@ use clap::Args;
 use comity_client::answer::{Record, RecordChange, RecordState, Share};
 use comity_client::{CallError, Node};
 use comity_core::approvals::approval::CautionCode;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::records::document::Document;
 use comity_core::sharing::no_access::NoAccess;
 use comity_core::{RecordId, RecordKind, VersionId};

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use clap::Subcommand;
 use comity_client::answer::{InquiryState, InquiryStatus};
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::{MemberId, RecordId, RecordKind};
 use comity_offline::failure::Failure;
 use comity_offline::member_codes::{banner_in_cell, in_cell};

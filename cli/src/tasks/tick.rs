@@ -3,7 +3,7 @@
 use clap::Args;
 use comity_client::answer::{Task, TaskFilter, Tasks};
 use comity_core::counted;
-use comity_core::task::Tick;
+use comity_core::messages::task::Tick;
 use comity_offline::failure::Failure;
 use serde::Serialize;
 

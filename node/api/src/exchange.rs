@@ -12,7 +12,7 @@ use std::time::Duration;
 use comity_app::{Fetch, Node, VerifiedPage};
 use comity_consensus::time_to_carry;
 use comity_core::MemberId;
-use comity_core::peer_problem::ExchangeProblem;
+use comity_core::messages::peer_problem::ExchangeProblem;
 use comity_core::records::document::DocumentVersion;
 use comity_core::sharing::view::ITEM_MAX_BYTES;
 use comity_proto::v1;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::rpc::{Admits, Listener, RPCS, Recording, Rpc};
+use comity_core::messages::rpc::{Admits, Listener, RPCS, Recording, Rpc};
 use tonic::service::Routes;
 use tonic_reflection::server::Builder;
 

@@ -1,6 +1,6 @@
 //! Finds the row of a request in the table of RPCs. The tests tie that table to the proto files and to `docs/calls.md`.
 
-pub use comity_core::rpc::{Listener, RPCS, Recording, Rpc};
+pub use comity_core::messages::rpc::{Listener, RPCS, Recording, Rpc};
 
 /// The row of a request path such as `/comity.v1.ListService/GetEntry` on a listener.
 pub fn find(listener: Listener, path: &str) -> Option<&'static Rpc> {

@@ -37,7 +37,7 @@ use std::sync::OnceLock;
 
 use comity_core::KnownSync;
 use comity_core::approvals::action::Action;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_store::NationalStore;
 use comity_store::approvals::{Approval, ApprovalError};
 use tokio::sync::{Mutex, Notify};

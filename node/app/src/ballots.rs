@@ -47,7 +47,7 @@ pub(crate) mod wording;
 use comity_consensus::{Consensus, MissingSegment};
 use comity_core::audit::access::AccessedResource;
 use comity_core::list::{Ballot, BallotId, PublicText, Refusal};
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::records::proposal::PublicPart;
 use comity_core::{Envelope, FieldProblem, KnownSync, MemberId, Timestamp};
 use comity_store::NationalStore;

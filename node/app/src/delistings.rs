@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use comity_consensus::Consensus;
 use comity_core::list::{BallotId, EntryId};
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::records::delisting::{self, DelistingRefusal, DelistingRequest, NOTE_MAX_CHARS};
 use comity_core::records::document::{Document, ReadBody};
 use comity_core::sharing::no_access::NoAccess;

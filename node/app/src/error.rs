@@ -6,7 +6,7 @@ use comity_consensus::cosign::CosignError;
 use comity_consensus::{Observes, SubmitError};
 use comity_core::Violations;
 use comity_core::list::Refusal;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_store::{AccessLogError, RotationError, StoreError};
 
 /// Why a use case did not do what it was asked.

@@ -23,8 +23,8 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use comity_consensus::{Consensus, RosterStanding};
-use comity_core::peer_problem::ExchangeProblem;
-use comity_core::reason::Reason;
+use comity_core::messages::peer_problem::ExchangeProblem;
+use comity_core::messages::reason::Reason;
 use comity_core::{KnownSync, MemberId, Timestamp};
 use comity_store::NationalStore;
 use comity_store::markings::HiddenMarkings;

@@ -9,7 +9,7 @@ use std::time::Duration;
 use comity_consensus::Consensus;
 use comity_consensus::cosign::Cosigner;
 use comity_core::members::genesis::{Genesis, RosterMember};
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::records::clearance::People;
 use comity_core::records::marking::equivalence::Equivalences;
 use comity_core::{KnownSync, SpiffeId, Timestamp};

@@ -10,7 +10,7 @@ use std::cmp::Reverse;
 
 use comity_core::approvals::action::RecordAction;
 use comity_core::canonical::Hex32;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::records::document::{
     Document, Grant, GrantDecision, IntendedUse, Purpose, ReadBody, Request, answer_marking,
 };

@@ -2,7 +2,7 @@
 //! action or its obstacle. The request, the approval's page and the decision all call it.
 
 use comity_core::list::Refusal;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::{RecordId, SpiffeId};
 use comity_store::approvals::Approval;
 use comity_store::records::RecordError;

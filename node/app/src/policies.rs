@@ -27,7 +27,7 @@ use comity_consensus::Consensus;
 use comity_core::approvals::action::{PolicyAction, SharedPolicy};
 use comity_core::approvals::outcome::Outcome;
 use comity_core::counted;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::records::clearance::People;
 use comity_core::records::marking::equivalence::Equivalences;
 use comity_core::{FieldProblem, KnownSync, MemberId, SpiffeId, Timestamp};

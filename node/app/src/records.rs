@@ -47,7 +47,7 @@ pub(crate) mod waiting_document;
 use comity_consensus::Consensus;
 use comity_core::approvals::action::CommandAction;
 use comity_core::list::{BallotId, BallotState};
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::records::document::{Document, check_answer};
 use comity_core::records::proposal::SubjectEvent;
 use comity_core::{FieldProblem, KnownSync, Marking, RecordId, RecordKind, SpiffeId, VersionId, Violations};

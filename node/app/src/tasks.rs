@@ -27,8 +27,8 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use comity_core::list::CaseId;
+use comity_core::messages::task::{Incomplete, TaskSource, Tick};
 use comity_core::official::gaps::GapKind;
-use comity_core::task::{Incomplete, TaskSource, Tick};
 use comity_core::{KnownSync, Role, SpiffeId};
 use comity_store::markings::HiddenMarkings;
 use futures::future::{BoxFuture, join_all};
@@ -56,7 +56,7 @@ type Fields = TaskServices;
 /// Which tasks are wanted.
 #[derive(Debug, Clone, Default)]
 pub struct TaskFilter {
-    /// Only those with this [word](comity_core::task::TaskKind::word), each item as a task of its own.
+    /// Only those with this [word](comity_core::messages::task::TaskKind::word), each item as a task of its own.
     pub kind: Option<String>,
     /// Selects the tasks about one of these ids. If it is empty, all tasks are selected.
     pub about: BTreeSet<String>,

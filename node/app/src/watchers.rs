@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use comity_core::SpiffeId;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
 
 use crate::error::AppError;

@@ -2,7 +2,7 @@
 
 use comity_console::{Emblem, read_emblem};
 use comity_core::MemberId;
-use comity_core::warning::Warning;
+use comity_core::messages::warning::Warning;
 use comity_identity::SharedTrust;
 use comity_identity::browser::{
     CardFileError, CardFiles, CardListNumbers, CardTrust, PortCertificate, PortCertificateError,

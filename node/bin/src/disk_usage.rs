@@ -10,7 +10,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use comity_app::Node;
-use comity_core::disk_usage::DiskUsage;
+use comity_core::messages::disk_usage::DiskUsage;
 use comity_store::Space;
 use tokio_util::sync::CancellationToken;
 

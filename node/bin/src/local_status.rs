@@ -8,7 +8,7 @@ pub(crate) mod serve;
 use comity_app::{Node, ServingState};
 use comity_core::Timestamp;
 use comity_core::code::Code as _;
-use comity_core::disk_usage::DiskUsage;
+use comity_core::messages::disk_usage::DiskUsage;
 use comity_core::sha256;
 use serde::{Deserialize, Serialize};
 

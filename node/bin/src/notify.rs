@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use comity_app::{Node, Reminder};
 use comity_core::SpiffeId;
-use comity_core::warning::Warning;
+use comity_core::messages::warning::Warning;
 use tokio::task::JoinSet;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;

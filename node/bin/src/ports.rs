@@ -9,7 +9,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use comity_app::Node;
-use comity_core::warning::Warning;
+use comity_core::messages::warning::Warning;
 use tokio::net::{TcpListener, TcpSocket};
 use tokio_util::sync::CancellationToken;
 

@@ -10,7 +10,7 @@ use std::time::Duration;
 use comity_app::{Ends, Node, PolicyFilesError};
 use comity_consensus::RosterRefused;
 use comity_core::SpiffeId;
-use comity_core::warning::Warning;
+use comity_core::messages::warning::Warning;
 use comity_identity::browser::{CardFileError, PortCertificateError};
 use comity_identity::{
     ChainError, CredentialsError, DnsCredentials, SharedCredentials, SharedDnsCredentials, SharedTrust, with_causes,

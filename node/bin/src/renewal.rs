@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use comity_app::Node;
 use comity_core::Timestamp;
-use comity_core::warning::Warning;
+use comity_core::messages::warning::Warning;
 use comity_identity::{SharedCredentials, SharedTrust, with_causes};
 use comity_system::now;
 use tokio::time::Instant;

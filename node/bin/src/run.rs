@@ -10,7 +10,7 @@ use comity_api::{
     offer_head_with_timeout, receive_from_partners, trust_roster, witness_forever,
 };
 use comity_app::{AppError, InternalError, Node, ServingState};
-use comity_core::warning::Warning;
+use comity_core::messages::warning::Warning;
 use comity_identity::revocation::RevocationStore;
 use comity_identity::{AcceptorLimits, SharedTrust};
 use comity_store::{AccessLogError, LeaseEnd, StoreError};

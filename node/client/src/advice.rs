@@ -1,6 +1,6 @@
 //! The command that fixes a warning of the node, or shows more about it: for `comity`, and for the node's log and local status.
 
-use comity_core::warning::{ClockEvidence, UnreportedCause, Warning};
+use comity_core::messages::warning::{ClockEvidence, UnreportedCause, Warning};
 
 /// `None` if the text of the warning says all that can be done.
 pub fn next_step(warning: &Warning) -> Option<&'static str> {

@@ -6,7 +6,7 @@ use comity_core::approvals::approval::{ApprovalId, ApprovalKind, Details};
 use comity_core::canonical::Hex32;
 use comity_core::list::EntryId;
 use comity_core::list::export::ListExport;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::records::document::{Document, Evidence, IntendedUse};
 use comity_core::sharing::dossier::{Addressee, DossierChange, Selection};
 use comity_core::{RecordId, sha256};

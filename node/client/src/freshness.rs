@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::task::{Context, Poll};
 use std::time::Duration;
 
-use comity_core::rpc::Rpc;
+use comity_core::messages::rpc::Rpc;
 use comity_identity::FirstFailure;
 use tonic::Status;
 use tonic::codegen::{Service, StdError, http};

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use comity_client::answer::{Entry, EntryFilter};
 use comity_core::list::EntryId;
 use comity_core::list::entry_graph::{End, EndStatus};
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::subjects::subject::Subject;
 use futures::future::try_join_all;
 

@@ -1,7 +1,7 @@
 //! The warnings of the node, for people who are not its administrator.
 
 use comity_client::answer::NodeWarning;
-use comity_core::warning::{ClockEvidence, Warning};
+use comity_core::messages::warning::{ClockEvidence, Warning};
 use comity_core::{MemberId, Timestamp};
 
 use crate::language::Language;

@@ -3,7 +3,7 @@
 use std::pin::Pin;
 
 use askama::Template;
-use comity_core::rpc::Rpc;
+use comity_core::messages::rpc::Rpc;
 
 use crate::language::Language;
 use crate::marking::HighestMarking;

@@ -7,7 +7,7 @@ use comity_client::{
     CallError, InvalidField, MissingText, NotConnected, Refusal, StatusCode as Code, UnreachableCause,
 };
 use comity_core::Violations;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 
 use crate::language::Language;
 use crate::texts::{fill, texts};

@@ -1,6 +1,6 @@
 //! The sentence for each reason for which a node refuses a call.
 
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 
 use crate::language::Language;
 

@@ -4,13 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_client::advice::next_step;
 use comity_core::code::Code as _;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
+use comity_core::messages::warning::Warning;
 use comity_core::testing::warnings;
-use comity_core::warning::Warning;
 
 use crate::language::Language;
 
-const REASONS: &str = include_str!("../../core/src/reason.rs");
+const REASONS: &str = include_str!("../../core/src/messages/reason.rs");
 
 fn meaning(reason: Reason) -> String {
     let before = REASONS.lines().take_while(|line| !line.contains(&format!("\"{reason}\""))).last().unwrap();

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::task::Tick;
+use comity_core::messages::task::Tick;
 use comity_core::{SpiffeId, Timestamp};
 
 use crate::boxed::boxed;

@@ -6,7 +6,7 @@ use comity_client::{
 };
 use comity_core::Role::Operator;
 use comity_core::list::{BallotId, BallotOutcome, Choice};
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 
 use crate::support::{PATIENCE, Setup};
 

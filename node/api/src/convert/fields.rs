@@ -9,7 +9,7 @@ use comity_core::approvals::outcome::Outcome;
 use comity_core::audit::access::{AccessRecord, ArchivedSegment};
 use comity_core::code::Code as _;
 use comity_core::dsse::EnvelopeSignature;
-use comity_core::task::Deadline;
+use comity_core::messages::task::Deadline;
 use comity_core::{FieldProblem, MemberId, Timestamp, canonical};
 use comity_proto::v1;
 use comity_store::approvals::ApprovalState;

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use comity_app::{Fetch, Node};
 use comity_core::MemberId;
-use comity_core::peer_problem::ExchangeProblem;
+use comity_core::messages::peer_problem::ExchangeProblem;
 use comity_proto::v1;
 use comity_proto::v1::peer_service_client::PeerServiceClient;
 use tokio::sync::watch;

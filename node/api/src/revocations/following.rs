@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use comity_core::warning::Warning;
+use comity_core::messages::warning::Warning;
 use comity_identity::{ChainError, RefusedCertificate, SharedCredentials, SharedTrust};
 use tokio_util::sync::CancellationToken;
 

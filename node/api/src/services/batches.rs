@@ -9,7 +9,7 @@ use comity_core::approvals::action::BatchAction;
 use comity_core::audit::access::{AccessedResource, NOTHING_SHOWN};
 use comity_core::list::EntryId;
 use comity_core::list::tabled_together::BallotClass;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_proto::v1;
 use tonic::{Request, Response, Status};
 

@@ -8,7 +8,7 @@ use comity_consensus::DigestKind;
 use comity_consensus::RosterStanding;
 use comity_consensus::cosign::{CosignError, Heads};
 use comity_core::checkpoint::SignedCheckpoint;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::{FieldProblem, MemberId};
 use comity_proto::v1;
 use futures::{StreamExt as _, TryStreamExt as _};

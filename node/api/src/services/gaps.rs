@@ -30,7 +30,7 @@ const SCOPE: &str = "scope";
 const SCOPE_VERSIONS_MAX: usize = 100;
 /// How many gaps one call dismisses beside the first.
 const MORE_IDS_MAX: usize = 999;
-const LIST_GAPS: &str = comity_core::rpc::Rpc::named("GapService/ListGaps").name;
+const LIST_GAPS: &str = comity_core::messages::rpc::Rpc::named("GapService/ListGaps").name;
 /// How many gaps one message has.
 const GAPS_PER_MESSAGE: usize = 200;
 

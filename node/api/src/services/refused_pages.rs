@@ -3,7 +3,7 @@
 use comity_app::Node;
 use comity_core::audit::access::{AccessRecord, AccessedResource, Outcome};
 use comity_core::list::{BallotId, EntryId};
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::{FieldProblem, RecordId};
 use comity_proto::v1;
 use tonic::{Request, Response, Status};

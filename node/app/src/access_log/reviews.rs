@@ -2,8 +2,8 @@
 
 use comity_core::audit::access::review::{REVIEW, Review, SIGNED_OFF, SignOff};
 use comity_core::audit::access::{AccessRecord, AccessedResource};
+use comity_core::messages::reason::Reason;
 use comity_core::quarter::Quarter;
-use comity_core::reason::Reason;
 use comity_core::{FieldProblem, SpiffeId, Timestamp, Violations, canonical};
 use comity_store::metadata::StoreMetadata;
 

@@ -4,7 +4,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use comity_core::audit::access::ArchivedSegment;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_store::access_log::{AccessFilter, Order, StoredLeaf};
 
 use crate::access_log::{AccessLog, archive_file};

@@ -9,7 +9,7 @@ use std::time::Duration;
 use comity_core::approvals::action::{Action, CommandAction};
 use comity_core::approvals::outcome::Outcome;
 use comity_core::list::Refusal;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::{SpiffeId, Timestamp};
 use comity_store::StoreError;
 use comity_store::approvals::{Approval, ApprovalError, ApprovalState};

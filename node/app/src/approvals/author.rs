@@ -1,7 +1,7 @@
 //! Judges the author of a waiting request again: their certificate or card, their pinned key, and their clearance.
 
 use comity_core::approvals::action::Action;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_store::approvals::Approval;
 
 use crate::action::RevocationTest;

@@ -4,7 +4,7 @@ use comity_core::RecordId;
 use comity_core::approvals::action::Action;
 use comity_core::approvals::approval::{CautionCode, Details};
 use comity_core::canonical::{self, Hex32};
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 
 use crate::approvals::view::ApprovalView;
 use crate::error::AppError;

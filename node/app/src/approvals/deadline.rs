@@ -2,8 +2,8 @@
 
 use comity_core::approvals::action::{Action, CommandAction};
 use comity_core::list::{EntryId, ListState, Motion};
+use comity_core::messages::task::Deadline;
 use comity_core::records::document::ReadBody;
-use comity_core::task::Deadline;
 use comity_core::{RecordId, SpiffeId, Timestamp};
 use comity_store::approvals::Approval;
 use jiff::civil::Date;

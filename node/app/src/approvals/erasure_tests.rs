@@ -1,7 +1,7 @@
 //! What prevents the erasure of a record, and what is left of it afterwards.
 
+use comity_core::messages::reason::Reason;
 use comity_core::personal_data::erasure::{ErasureObstacle, ErasureResidue};
-use comity_core::reason::Reason;
 use comity_core::sharing::dossier::DossierChange;
 use comity_core::testing::member;
 use comity_core::{RecordId, RecordKind, SpiffeId};

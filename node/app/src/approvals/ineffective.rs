@@ -4,7 +4,7 @@ use comity_core::MemberId;
 use comity_core::approvals::action::{Action, CommandAction};
 use comity_core::approvals::approval::{CautionCode, Details};
 use comity_core::list::{Choice, Consequence, ListState};
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 
 use crate::error::AppError;
 use crate::plan::ActionObstacle;

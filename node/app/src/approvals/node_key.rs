@@ -2,7 +2,7 @@
 
 use comity_core::approvals::action::{Action, CommandAction};
 use comity_core::list::Command;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 
 use crate::approvals::Approvals;
 use crate::error::AppError;

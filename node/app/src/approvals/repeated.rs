@@ -61,7 +61,7 @@ impl Approvals {
 #[cfg(test)]
 mod tests {
     use comity_core::canonical::Hex32;
-    use comity_core::reason::Reason;
+    use comity_core::messages::reason::Reason;
     use comity_core::testing::member;
 
     use super::*;

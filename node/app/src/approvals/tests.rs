@@ -16,7 +16,7 @@ use comity_core::approvals::outcome::Outcome;
 use comity_core::canonical::{self, Hex32};
 use comity_core::code::Code as _;
 use comity_core::list::{Choice, Refusal};
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::testing::{command_id, member};
 use comity_store::approvals::ApprovalState;
 

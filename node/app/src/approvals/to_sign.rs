@@ -1,7 +1,7 @@
 //! What people must sign for an approval, and who has signed it.
 
 use comity_core::approvals::action::Action;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_store::approvals::{Approval, ApprovalState};
 
 use crate::approvals::Approvals;

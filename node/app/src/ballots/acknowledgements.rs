@@ -5,7 +5,7 @@ use comity_core::approvals::approval::LeftOut;
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::tabled_together::BallotClass;
 use comity_core::list::{CommandId, Refusal};
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 
 use crate::ballots::commands::Prepared;
 use crate::ballots::left_out::{distinct, ensure_class, left_out};

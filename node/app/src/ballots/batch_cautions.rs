@@ -6,8 +6,8 @@ use comity_core::SpiffeId;
 use comity_core::approvals::action::CommandAction;
 use comity_core::approvals::approval::CautionCode;
 use comity_core::approvals::usual_marking::UsualMarking;
+use comity_core::messages::reason::Reason;
 use comity_core::official::gaps::has_only_common_grounds;
-use comity_core::reason::Reason;
 
 use crate::ballots::Ballots;
 use crate::ballots::batch_comparison::is_listing;

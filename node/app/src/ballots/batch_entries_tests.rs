@@ -5,7 +5,7 @@ use comity_core::approvals::approval::{BatchCounts, CautionCode, ItemState};
 use comity_core::canonical::Hex32;
 use comity_core::list::tabled_together::BallotClass;
 use comity_core::list::{Choice, Consequence, EntryId, Ground, Measure, Motion};
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::records::proposal::{Proposal, PublicPart};
 use comity_core::sha256;
 use serde_json::json;

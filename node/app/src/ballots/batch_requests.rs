@@ -6,7 +6,7 @@ use comity_core::approvals::action::{Action, BatchAction, BatchKind, CommandActi
 use comity_core::approvals::approval::LeftOut;
 use comity_core::list::tabled_together::BallotClass;
 use comity_core::list::{Ballot, Choice, EntryId, Measure, MeasureId, Refusal};
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::sharing::view::Views;
 use comity_core::{FieldProblem, RecordId, SpiffeId, VersionId, Violations, canonical, counted};
 use comity_store::records::StoredRecord;

@@ -1,8 +1,8 @@
 //! The entry and the ballots of one subject, and the news.
 
 use comity_core::list::{Ballot, Case, CaseId, EntryId};
-use comity_core::news::{self, NewsEvent, NewsKind};
-use comity_core::reason::Reason;
+use comity_core::messages::news::{self, NewsEvent, NewsKind};
+use comity_core::messages::reason::Reason;
 use comity_core::{MemberId, RecordId, SpiffeId};
 
 use crate::agreed_list::EntryView;

@@ -7,7 +7,7 @@ use comity_core::list::{
     Accepted, AttachMeasure, Command, CommandId, EndMeasure, EntryId, ExtendHold, Hold, LiftHold, Motion, Object,
     PublicText, Refusal, Review, Statement, Submission, Table, Vote, Withdraw, check_submission,
 };
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::records::document::DocumentVersion;
 use comity_core::sharing::view::{Views, commitment};
 use comity_core::{FieldProblem, KeyId, VersionId, Violations, sha256};

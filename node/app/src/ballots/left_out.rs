@@ -6,7 +6,7 @@ use comity_core::approvals::action::BatchAction;
 use comity_core::approvals::approval::LeftOut;
 use comity_core::list::Ballot;
 use comity_core::list::tabled_together::BallotClass;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::{FieldProblem, Violations};
 
 use crate::error::AppError;

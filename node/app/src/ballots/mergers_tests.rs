@@ -1,6 +1,6 @@
 use comity_core::approvals::approval::CautionCode;
 use comity_core::list::{Consequence, EntryId};
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::{RecordId, RecordKind};
 use serde_json::{Value, json};
 

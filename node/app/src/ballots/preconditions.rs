@@ -6,7 +6,7 @@ use comity_core::list::{
     AttachedMeasure, Ballot, BallotId, CommandId, Entry, EntryId, EntryStatus, Measure, MeasureId, Motion, Refusal,
     SilenceState,
 };
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::{MemberId, RecordId};
 
 use crate::ballots::Ballots;

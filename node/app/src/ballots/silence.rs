@@ -3,7 +3,7 @@
 use comity_core::approvals::action::CommandAction;
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::{Acknowledge, Ballot, Command, CommandId, Refusal};
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::{MemberId, SpiffeId};
 
 use crate::action::ApprovalRequest;

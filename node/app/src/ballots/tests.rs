@@ -1,6 +1,6 @@
 use comity_core::RecordKind;
 use comity_core::list::{Choice, Refusal};
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 
 use crate::approvals::view::Decided;
 use crate::error::AppError;

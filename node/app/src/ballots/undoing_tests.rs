@@ -2,8 +2,8 @@
 
 use comity_core::approvals::approval::CautionCode;
 use comity_core::list::{CaseId, Choice, EntryId, Ground, Measure};
+use comity_core::messages::reason::Reason;
 use comity_core::official::gaps::{Gap, GapKind};
-use comity_core::reason::Reason;
 use comity_core::testing::member;
 use comity_core::{Marking, RecordId, RecordKind, SpiffeId, Tier};
 use comity_store::notes::NoteKind;

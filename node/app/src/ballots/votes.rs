@@ -3,7 +3,7 @@
 use comity_core::SpiffeId;
 use comity_core::approvals::action::CommandAction;
 use comity_core::list::{Ballot, Choice, CommandId};
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 
 use crate::action::ApprovalRequest;
 use crate::ballots::Ballots;

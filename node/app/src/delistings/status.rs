@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::list::{Ballot, BallotState, EntryId, ListState, Motion};
-use comity_core::news::may_precede;
+use comity_core::messages::news::may_precede;
 use comity_core::records::delisting::DelistingRequest;
 use comity_core::records::document::ReadBody;
 use comity_core::sharing::no_access::NoAccess;

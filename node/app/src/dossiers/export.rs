@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use comity_core::canonical::Hex32;
 use comity_core::list::export::ListDigest;
 use comity_core::list::{Authority, Entry, ListState, Publication, PublishedEvent, Statement};
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::sharing::dossier::{Selection, WRITE_DAYS, has_expired};
 use comity_core::{FieldProblem, SpiffeId, Timestamp, Violations};
 use comity_dossier::{Cover, Dossier, EntryFacts, Exhibit};

@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::list::{Case, CaseId};
-use comity_core::news::may_precede;
+use comity_core::messages::news::may_precede;
 use comity_core::records::document::LinkTarget;
 use comity_core::sharing::dossier::{Omission, Selection, WhyOmitted};
 use comity_core::{Marking, RecordId, RecordKind, SpiffeId, Timestamp, VersionId};

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::approvals::action::RecordAction;
 use comity_core::list::{EntryId, EntryStatus};
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::records::clearance::Clearance;
 use comity_core::records::document::{IntendedUse, LinkTarget};
 use comity_core::records::marking::Handling;

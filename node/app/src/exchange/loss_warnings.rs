@@ -2,7 +2,7 @@
 
 use comity_core::members::genesis::RosterMember;
 use comity_core::members::roster::MemberStatus;
-use comity_core::warning::{UnreportedCause, Warning};
+use comity_core::messages::warning::{UnreportedCause, Warning};
 use comity_core::{MemberId, SpiffeId};
 use comity_store::markings::HiddenMarkings;
 

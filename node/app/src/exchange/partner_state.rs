@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use comity_core::peer_problem::ExchangeProblem;
+use comity_core::messages::peer_problem::ExchangeProblem;
 use comity_core::sharing::view::PAGE_MAX_ITEMS;
 use comity_core::{RecordId, Timestamp, VersionId};
 use comity_store::outbox::DeliveryCandidate;

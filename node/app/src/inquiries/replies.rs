@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use comity_core::approvals::action::{PlannedReply, RecordAction, SharedVersion};
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::records::document::{Document, InquiryReply, answer_marking};
 use comity_core::sharing::release::Share;
 use comity_core::{Cause, FieldProblem, MemberId, RecordId, RecordKind, SpiffeId, VersionId, Violations, counted};

@@ -3,7 +3,7 @@
 use comity_core::dsse::PublicKey;
 use comity_core::members::genesis::RosterMember;
 use comity_core::members::roster::{MemberStatus, Roster};
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::records::document::DocumentVersion;
 use comity_core::sharing::release::{Party, PartyStatus};
 use comity_core::{FieldProblem, MemberId, Violations};

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use comity_core::task::OwnCertificate;
-use comity_core::warning::Warning;
+use comity_core::messages::task::OwnCertificate;
+use comity_core::messages::warning::Warning;
 use comity_core::{MemberId, Timestamp};
 
 pub(super) const DAY_S: i64 = 86_400;

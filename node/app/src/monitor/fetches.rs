@@ -6,7 +6,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use comity_core::MemberId;
-use comity_core::warning::Warning;
+use comity_core::messages::warning::Warning;
 use tokio::time::Instant;
 
 /// What a node fetches from a partner.

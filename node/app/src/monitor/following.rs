@@ -5,7 +5,7 @@ use std::time::Duration;
 use comity_consensus::RosterStanding;
 use comity_core::Timestamp;
 use comity_core::approvals::approval::CautionCode;
-use comity_core::warning::Warning;
+use comity_core::messages::warning::Warning;
 
 /// Administrators are not warned of what ends sooner, such as an election or the catching up after a restart.
 const WARNED_AFTER: Duration = Duration::from_secs(15);

@@ -6,7 +6,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use comity_consensus::{Detour, FARTHEST_ROUND_TRIP_MS, Timing};
-use comity_core::warning::{ClockEvidence, Warning};
+use comity_core::messages::warning::{ClockEvidence, Warning};
 use comity_core::{MemberId, Timestamp};
 use tokio::time::Instant;
 

@@ -1,7 +1,7 @@
 //! Warns if list time is ahead of this node's clock, which means that most members attest times in the future.
 
 use comity_core::Timestamp;
-use comity_core::warning::Warning;
+use comity_core::messages::warning::Warning;
 
 /// Clocks may differ by half a minute, and list time is up to half an hour behind them.
 const AHEAD_MAX_S: i64 = 60;

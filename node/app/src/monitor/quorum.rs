@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use comity_core::members::genesis::Genesis;
-use comity_core::warning::Warning;
+use comity_core::messages::warning::Warning;
 use comity_core::{MemberId, Timestamp};
 
 /// After this long without enough cosignatures, agreement has stalled even if the nodes answer.

@@ -1,7 +1,7 @@
 //! Takes a person's decision on a match, unless it contradicts earlier ones.
 
+use comity_core::messages::reason::Reason;
 use comity_core::official::same_subject::{Contradiction, DECISION_SET_MAX, Decision, PairOutcome};
-use comity_core::reason::Reason;
 use comity_core::subjects::subject::SourceRecord;
 use comity_core::{FieldProblem, SpiffeId, Violations};
 

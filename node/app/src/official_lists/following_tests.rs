@@ -2,10 +2,10 @@
 
 use comity_core::approvals::approval::CautionCode;
 use comity_core::list::EntryId;
+use comity_core::messages::reason::Reason;
 use comity_core::official::designation::Unread;
 use comity_core::official::gaps::{Gap, GapKind, GivenParts, Remedy};
 use comity_core::official::same_subject::Decision;
-use comity_core::reason::Reason;
 use comity_core::subjects::subject::SourceRecord;
 use comity_core::testing::member;
 use comity_core::{Marking, RecordKind, Tier};

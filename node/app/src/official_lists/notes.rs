@@ -1,7 +1,7 @@
 //! Judgements: the stored form of what people decide about lists.
 
+use comity_core::messages::reason::Reason;
 use comity_core::official::scope::Scope;
-use comity_core::reason::Reason;
 use comity_core::{FieldProblem, SpiffeId, Violations, canonical};
 use comity_store::notes::{NoteError, NoteKind, StoredNote};
 

@@ -5,8 +5,8 @@ use std::sync::{Arc, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use comity_core::list::{EntryId, ListState};
+use comity_core::messages::task::is_task;
 use comity_core::official::gaps::{Gap, GapKind, Remedy};
-use comity_core::task::is_task;
 use comity_core::{MemberId, SpiffeId};
 use comity_store::approvals::ApprovalState;
 use comity_store::notes::NoteKind;

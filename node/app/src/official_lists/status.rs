@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 
 use comity_core::members::calendar::days_after;
+use comity_core::messages::warning::Warning;
 use comity_core::official::designation::{Unread, may_have_added_columns};
 use comity_core::subjects::subject::Slug;
-use comity_core::warning::Warning;
 use comity_core::{FieldProblem, Timestamp, Violations};
 use comity_store::official::{LastImport, ListSettings, Snapshot};
 

@@ -1,7 +1,7 @@
 //! Plans a grant or a refusal: the record that says it, and the shares that go with that.
 
 use comity_core::approvals::outcome::Outcome;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::records::document::{Document, Grant, GrantDecision};
 use comity_core::{MemberId, RecordId, SpiffeId, VersionId};
 use comity_store::records::{NewRecord, NewShare, Onward, StoredRecord, StoredShare};

@@ -1,7 +1,7 @@
 use std::fs;
 
 use comity_core::Role;
-use comity_core::warning::Warning;
+use comity_core::messages::warning::Warning;
 
 use super::*;
 use crate::approvals::view::Decided;

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::sharing::holder::AfterRestore;
 use comity_core::sharing::no_access::NoAccess;
 use comity_core::sharing::share_terms::ShareTerms;

@@ -1,10 +1,10 @@
 //! The table of this member's people, and the checks against it.
 
 use comity_core::audit::access::AccessedResource;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
+use comity_core::messages::warning::Warning;
 use comity_core::records::clearance::{Clearance, People};
 use comity_core::sharing::release::{RecordHeader, ReleaseLevel};
-use comity_core::warning::Warning;
 use comity_core::{Marking, MemberId, RecordId, Role, SpiffeId, Tier, Timestamp};
 use comity_policy::Held;
 use comity_store::markings::{HiddenMarkings, MarkedVersion};

@@ -1,11 +1,11 @@
 //! What people are told of a share, on a node with a store, beside what its partner is sent.
 
 use comity_core::approvals::approval::CautionCode;
+use comity_core::messages::task::{TaskKind, Tick};
 use comity_core::records::conditions::ConditionChange;
 use comity_core::sharing::no_access::NoAccess;
 use comity_core::sharing::obstacle::Obstacle;
 use comity_core::sharing::release::ReleaseLevel;
-use comity_core::task::{TaskKind, Tick};
 use comity_core::testing::member;
 use comity_core::{RecordId, RecordKind, SpiffeId, Timestamp};
 use comity_store::outbox::{PartyPosition, Restored};

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use comity_core::approvals::approval::CautionCode;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::records::document::Document;
 use comity_core::sharing::no_access::NoAccess;
 use comity_core::sharing::obstacle::Obstacle;

@@ -2,9 +2,9 @@ use std::collections::BTreeSet;
 
 use comity_core::approvals::action::Action;
 use comity_core::members::party_group::{GroupName, PartyOrGroup};
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
+use comity_core::messages::warning::Warning;
 use comity_core::testing::member;
-use comity_core::warning::Warning;
 
 use crate::action::ApprovalRequest;
 use crate::approvals::view::Decided;

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use comity_core::MemberId;
 use comity_core::approvals::action::PolicyAction;
-use comity_core::warning::Warning;
+use comity_core::messages::warning::Warning;
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};

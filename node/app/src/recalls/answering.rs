@@ -2,7 +2,7 @@
 
 use comity_core::audit::access::AccessedResource;
 use comity_core::dsse::Envelope;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::sharing::recall::{Answer, AnswerStatement, sign_answer, verify_recall};
 use comity_core::{FieldProblem, MemberId, RecordId, Violations};
 use comity_store::StoreError;

@@ -2,7 +2,7 @@
 
 use comity_core::approvals::action::RecallAction;
 use comity_core::approvals::outcome::Outcome;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::sharing::recall::{Answer, BECAUSE_MAX_CHARS};
 use comity_core::sharing::view::ItemDocument;
 use comity_core::{FieldProblem, RecordId, SpiffeId, Violations};

@@ -6,7 +6,7 @@ use comity_core::approvals::action::RecallAction;
 use comity_core::approvals::outcome::Outcome;
 use comity_core::canonical::Hex32;
 use comity_core::counted;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::records::document::{Document, Recall};
 use comity_core::sharing::holder::AfterRestore;
 use comity_core::sharing::share_terms::ShareTerms;

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::approvals::action::{BulkErasure, RecallAction};
+use comity_core::messages::reason::Reason;
 use comity_core::personal_data::erasure::{ErasureObstacle, ErasureResidue, PlannedErasure};
-use comity_core::reason::Reason;
 use comity_core::records::document::Document;
 use comity_core::sharing::recall::Answer;
 use comity_core::{FieldProblem, Marking, RecordId, SpiffeId, VersionId, Violations, counted};

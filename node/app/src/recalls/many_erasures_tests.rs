@@ -1,7 +1,7 @@
 use comity_core::approvals::outcome::Outcome;
 use comity_core::code::Code as _;
+use comity_core::messages::task::{TaskKind, Tick};
 use comity_core::records::document::GrantDecision;
-use comity_core::task::{TaskKind, Tick};
 use comity_core::testing::member;
 
 use super::*;

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use comity_core::approvals::action::{RecallAction, TakeBack};
 use comity_core::approvals::approval::CautionCode;
 use comity_core::approvals::outcome::Outcome;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::{FieldProblem, MemberId, RecordId, SpiffeId, Violations, counted};
 
 use crate::action::ApprovalRequest;

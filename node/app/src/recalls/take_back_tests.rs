@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use comity_core::approvals::approval::CautionCode;
 use comity_core::audit::access::{AccessRecord, DeclaredLoss};
+use comity_core::messages::task::{TaskKind, Tick};
 use comity_core::records::conditions::ConditionChange;
 use comity_core::records::document::{GrantDecision, IntendedUse};
 use comity_core::sharing::holder::HolderState::{self, Acknowledged, Retracting, Sent};
@@ -11,7 +12,6 @@ use comity_core::sharing::no_access::NoAccess;
 use comity_core::sharing::obstacle::Obstacle;
 use comity_core::sharing::release::ReleaseLevel;
 use comity_core::sharing::view::{Change, PageItem, Terms};
-use comity_core::task::{TaskKind, Tick};
 use comity_core::testing::{member, proposal_id};
 use comity_core::{RecordId, RecordKind, SpiffeId, canonical};
 use comity_store::outbox::{HeldDecisions, HeldRecord, PartyAccess};

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::news::{DAY_MICROS, NEWS_DAYS, NewsEvent, NewsKind};
+use comity_core::messages::news::{DAY_MICROS, NEWS_DAYS, NewsEvent, NewsKind};
 use comity_core::records::document::{ReadBody, Title};
 use comity_core::sharing::view::{Change, ViewName};
 use comity_core::{RecordId, RecordKind, SpiffeId, Timestamp};

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use comity_core::approvals::approval::{CautionCode, Details};
+use comity_core::messages::reason::Reason;
 use comity_core::personal_data::erased_record::ErasedRecord;
-use comity_core::reason::Reason;
 use comity_core::records::conditions::ConditionChange;
 use comity_core::records::document::{GrantDecision, IntendedUse};
 use comity_core::sharing::view::{Change, DiscoverView, PageItem, Terms, ViewName};

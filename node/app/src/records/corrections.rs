@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::approvals::action::{Correction, RecordAction};
 use comity_core::approvals::outcome::Outcome;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::records::document::{Document, LinkTarget};
 use comity_core::{Cause, RecordId, SpiffeId, VersionId, Violations};
 use comity_store::records::{RecordState, Revision, StoredRecord};

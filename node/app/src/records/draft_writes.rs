@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 
 use comity_core::canonical::Hex32;
 use comity_core::list::EntryId;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::records::document::Document;
 use comity_core::records::proposal::Proposal;
 use comity_core::{FieldProblem, RecordId, RecordKind, SpiffeId, VersionId, Violations};

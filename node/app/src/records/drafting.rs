@@ -1,6 +1,6 @@
 //! Stores a new draft, or a new version of a record.
 
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::records::document::Document;
 use comity_core::{FieldProblem, RecordId, RecordKind, SpiffeId, VersionId, Violations};
 use comity_store::records::{NewRecord, RecordState, Revision, StoredRecord};

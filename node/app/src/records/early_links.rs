@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use comity_core::approvals::approval::CautionCode;
 use comity_core::list::{EntryId, ListState};
 use comity_core::members::calendar::days_after;
-use comity_core::news::may_precede;
+use comity_core::messages::news::may_precede;
 use comity_core::records::document::{Document, LinkTarget};
 use comity_core::sharing::view::{Change, LinksView, ViewName};
 use comity_core::{FieldProblem, RecordId, RecordKind, SpiffeId, Timestamp, Violations, canonical};

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::sharing::holder::{Holder, HolderState};
 use comity_core::{Marking, MemberId, RecordId, SpiffeId, Timestamp};
 use comity_policy::Delivery;

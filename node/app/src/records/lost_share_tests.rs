@@ -1,10 +1,10 @@
 //! A node whose store has the version that DE holds, and has lost the share.
 
 use comity_core::approvals::approval::CautionCode;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
+use comity_core::messages::task::{TaskKind, Tick};
 use comity_core::sharing::holder::AfterRestore;
 use comity_core::sharing::release::ReleaseLevel;
-use comity_core::task::{TaskKind, Tick};
 use comity_core::testing::member;
 use comity_core::{RecordId, Timestamp};
 use comity_store::outbox::{HeldRecord, PartyAccess};

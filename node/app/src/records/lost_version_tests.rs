@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use comity_core::approvals::approval::CautionCode;
+use comity_core::messages::reason::Reason;
 use comity_core::personal_data::erasure::ErasureResidue;
-use comity_core::reason::Reason;
 use comity_core::records::document::{GrantDecision, IntendedUse};
 use comity_core::sharing::holder::AfterRestore;
 use comity_core::sharing::obstacle::Obstacle;

@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::{RecordId, SpiffeId, Timestamp, canonical};
 use serde::{Deserialize, Serialize};
 

@@ -2,7 +2,7 @@
 
 use comity_core::RecordId;
 use comity_core::list::{EntryId, ListState, entry_of_ballot};
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::records::document::Document;
 use comity_store::records::StoredRecord;
 

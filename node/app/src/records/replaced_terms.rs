@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use comity_core::approvals::action::RecordAction;
 use comity_core::approvals::approval::CautionCode;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::records::document::{Document, Purpose};
 use comity_core::sharing::holder::AfterRestore;
 use comity_core::sharing::share_terms::{EndedTerms, KnownTerms, ShareTerms};

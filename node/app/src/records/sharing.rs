@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use comity_core::approvals::action::{RecordAction, SharedVersion};
 use comity_core::approvals::approval::CautionCode;
 use comity_core::approvals::outcome::{Outcome, PartlyHidden};
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::records::document::{Document, IntendedUse};
 use comity_core::sharing::no_access::NoAccess;
 use comity_core::sharing::obstacle::Obstacle;

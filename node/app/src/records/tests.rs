@@ -1,4 +1,4 @@
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::records::document::{Document, GrantDecision, IntendedUse};
 use comity_core::testing::member;
 use comity_core::{RecordId, RecordKind, Timestamp};

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use comity_core::Timestamp;
-use comity_core::task::{Deadline, TaskSource};
+use comity_core::messages::task::{Deadline, TaskSource};
 
 use crate::tasks::Found;
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::task::{TaskKind, Tick};
+use comity_core::messages::task::{TaskKind, Tick};
 use comity_core::{MemberId, RecordId};
 
 use crate::error::{AppError, InternalError};

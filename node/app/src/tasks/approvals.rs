@@ -3,7 +3,7 @@
 
 use comity_core::approvals::action::{Action, CommandAction, RecallAction};
 use comity_core::list::{BallotId, BallotState, EntryId, ListState};
-use comity_core::task::{Remedy, TaskKind, Tick};
+use comity_core::messages::task::{Remedy, TaskKind, Tick};
 use comity_core::{MemberId, Role};
 use comity_store::approvals::ApprovalState;
 

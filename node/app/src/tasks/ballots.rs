@@ -2,7 +2,7 @@
 
 use comity_core::list::tabled_together::{BallotClass, Tabling, tabled_together};
 use comity_core::list::{Ballot, Clock, ListState, Procedure};
-use comity_core::task::{Deadline, TaskKind};
+use comity_core::messages::task::{Deadline, TaskKind};
 
 use crate::tasks::item::{Item, Name};
 use crate::tasks::services::{Asking, TaskServices};

@@ -1,7 +1,7 @@
 //! What is open on a case, and the one deadline of an action.
 
 use comity_core::list::EntryId;
-use comity_core::task::Deadline;
+use comity_core::messages::task::Deadline;
 use comity_core::testing::member;
 use comity_core::{RecordId, RecordKind};
 use jiff::civil::Date;

@@ -5,7 +5,7 @@ use comity_core::Role;
 use comity_core::audit::access::certificate::KEY_PREFIX;
 use comity_core::members::calendar::days_after;
 use comity_core::members::pins::PINS;
-use comity_core::task::{Deadline, TaskKind};
+use comity_core::messages::task::{Deadline, TaskKind};
 use comity_store::used_keys::OlderKey;
 
 use crate::error::{AppError, InternalError};

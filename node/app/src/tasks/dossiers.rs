@@ -1,8 +1,8 @@
 //! The tasks to tell an authority what has changed since it got a dossier.
 
 use comity_core::list::EntryId;
+use comity_core::messages::task::TaskKind;
 use comity_core::sharing::dossier::Addressee;
-use comity_core::task::TaskKind;
 
 use crate::dossiers::given::{ChangeView, DossierView};
 use crate::error::AppError;

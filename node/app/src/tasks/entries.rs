@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use comity_core::Timestamp;
 use comity_core::list::{Delisting, Entry, EntryId, EntryStatus, ListState, Measure};
 use comity_core::members::calendar::days_after;
+use comity_core::messages::task::{Deadline, TaskKind, Tick};
 use comity_core::official::gaps::Gap;
 use comity_core::subjects::subject::SourceRecord;
-use comity_core::task::{Deadline, TaskKind, Tick};
 use jiff::civil::Date;
 
 use crate::error::AppError;

@@ -1,6 +1,6 @@
 //! The task to decide on a record whose approved erasure was not carried out.
 
-use comity_core::task::{TaskKind, Tick};
+use comity_core::messages::task::{TaskKind, Tick};
 
 use crate::error::AppError;
 use crate::recalls::due_erasures::UnfinishedErasure;

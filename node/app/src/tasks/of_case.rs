@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use comity_core::list::CaseId;
-use comity_core::task::TaskKind;
+use comity_core::messages::task::TaskKind;
 use comity_core::{RecordId, Role, SpiffeId};
 use comity_store::records::RecordState;
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use comity_core::RecordId;
-use comity_core::task::{TaskKind, Tick};
+use comity_core::messages::task::{TaskKind, Tick};
 
 use crate::error::AppError;
 use crate::policies::paused::PausedShare;

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use comity_core::MemberId;
 use comity_core::members::calendar::days_after;
-use comity_core::task::{Deadline, TaskKind};
+use comity_core::messages::task::{Deadline, TaskKind};
 
 use crate::error::AppError;
 use crate::tasks::item::Item;

@@ -1,7 +1,7 @@
 //! The task of auditors: review each quarter of the access log.
 
 use comity_core::members::calendar::days_after;
-use comity_core::task::{Deadline, TaskKind};
+use comity_core::messages::task::{Deadline, TaskKind};
 
 use crate::error::AppError;
 use crate::tasks::item::Item;

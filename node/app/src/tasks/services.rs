@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use comity_core::approvals::action::{Action, CommandAction, RecordAction};
 use comity_core::list::BallotId;
-use comity_core::task::Tick;
+use comity_core::messages::task::Tick;
 use comity_core::{MemberId, RecordId, SpiffeId, Timestamp};
 use comity_store::NationalStore;
 

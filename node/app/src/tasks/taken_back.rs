@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::RecordId;
 use comity_core::members::roster::MemberStatus;
+use comity_core::messages::task::{TaskKind, Tick};
 use comity_core::records::document::{IntendedUse, Purpose};
 use comity_core::sharing::holder::HolderState;
-use comity_core::task::{TaskKind, Tick};
 use comity_store::copies::FormerConsent;
 
 use crate::error::{AppError, InternalError};

@@ -1,7 +1,7 @@
 use comity_core::approvals::outcome::Outcome;
 use comity_core::list::{Choice, EntryId};
 use comity_core::members::calendar::days_after;
-use comity_core::task::{TaskKind, Tick};
+use comity_core::messages::task::{TaskKind, Tick};
 use comity_core::testing::{member, proposal_id};
 use comity_core::{RecordId, RecordKind, Timestamp};
 use comity_store::notes::{NoteKind, StoredNote};

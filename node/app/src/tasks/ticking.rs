@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::task::Tick;
+use comity_core::messages::task::Tick;
 use comity_core::{FieldProblem, SpiffeId, Violations};
 use comity_store::ticks::Ticked;
 

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use comity_core::warning::Warning;
+use comity_core::messages::warning::Warning;
 use comity_core::{MemberId, Timestamp};
 
 use crate::config::Config;

@@ -6,7 +6,7 @@ use std::io;
 use std::path::Path;
 
 use comity_core::canonical;
-use comity_core::disk_usage::DiskUsage;
+use comity_core::messages::disk_usage::DiskUsage;
 use comity_system::file;
 use serde::{Deserialize, Serialize};
 

@@ -1,6 +1,6 @@
 //! Checks that backups are made, find no damage, and are deleted in time.
 
-use comity_core::warning::Warning;
+use comity_core::messages::warning::Warning;
 use comity_system::now;
 
 use super::finding::Finding;

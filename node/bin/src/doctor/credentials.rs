@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use comity_core::dsse::PublicKey;
-use comity_core::warning::WARNED_DAYS;
+use comity_core::messages::warning::WARNED_DAYS;
 use comity_core::{KeyId, counted};
 use comity_identity::revocation::RevocationStore;
 use comity_identity::{ChainError, RefusedCertificate, with_causes};

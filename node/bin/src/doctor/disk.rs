@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 
-use comity_core::disk_usage::ByteSize;
+use comity_core::messages::disk_usage::ByteSize;
 
 use super::finding::Finding;
 use super::installation::{Installation, quoted};

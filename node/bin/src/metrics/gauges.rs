@@ -185,7 +185,7 @@ fn label(name: &'static str, value: impl ToString) -> Labels {
 
 #[cfg(test)]
 mod tests {
-    use comity_core::warning::Warning;
+    use comity_core::messages::warning::Warning;
 
     use super::*;
 

@@ -2,7 +2,7 @@
 //! proposal's subject, and log only its ballot.
 
 use comity_core::list::{BallotId, EntryId};
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::{RecordId, RecordKind};
 use comity_proto::v1;
 

@@ -2,7 +2,7 @@
 
 use comity_core::list::tabled_together::BallotClass;
 use comity_core::list::{Choice, EntryId, Ground};
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::{FieldProblem, RecordId, VersionId};
 use comity_proto::v1;
 use serde::Serialize;

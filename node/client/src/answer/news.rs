@@ -2,7 +2,7 @@
 
 use comity_core::code::Code as _;
 use comity_core::list::{BallotId, EntryId};
-use comity_core::news::NewsKind;
+use comity_core::messages::news::NewsKind;
 use comity_core::{MemberId, RecordId};
 use comity_proto::v1;
 use jiff::Timestamp;

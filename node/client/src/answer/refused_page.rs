@@ -1,6 +1,6 @@
 //! Has the node log a page that a console refused by itself.
 
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_proto::v1;
 
 use crate::connection::Node;

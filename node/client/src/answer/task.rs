@@ -2,7 +2,7 @@
 
 use comity_core::SpiffeId;
 use comity_core::list::{CaseId, EntryId};
-use comity_core::task::{Incomplete, TaskKind, Tick};
+use comity_core::messages::task::{Incomplete, TaskKind, Tick};
 use comity_proto::v1;
 use jiff::Timestamp;
 use jiff::civil::Date;

@@ -6,8 +6,8 @@ use comity_core::audit::access::{
 };
 use comity_core::list::EntryId;
 use comity_core::members::pins::{PINS_APPLIED, PINS_FROM_FILE};
+use comity_core::messages::rpc::{Recording, Rpc};
 use comity_core::records::clearance::changes::ClearanceEvent;
-use comity_core::rpc::{Recording, Rpc};
 use comity_core::sharing::dossier::AUTHORITY_PREFIX;
 use comity_core::{RecordId, Role};
 use jiff::ToSpan as _;

@@ -3,7 +3,7 @@ use comity_core::audit::access::{
     APPROVER_PREFIX, AccessRecord, AccessedResource, NOT_RELEASED, Outcome, RECORD_ERASED, TAKEN_BACK,
 };
 use comity_core::canonical::Hex32;
-use comity_core::rpc::RPCS;
+use comity_core::messages::rpc::RPCS;
 
 use super::*;
 

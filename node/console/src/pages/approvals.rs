@@ -28,7 +28,7 @@ mod words;
 
 use askama::Template;
 use comity_client::answer::{Approval, ApprovalFilter};
-use comity_core::rpc::Rpc;
+use comity_core::messages::rpc::Rpc;
 
 use self::status::state;
 use self::words::Words;

@@ -16,7 +16,7 @@ mod terms_tests;
 mod unverified;
 
 use askama::Template;
-use comity_core::rpc::Rpc;
+use comity_core::messages::rpc::Rpc;
 
 use self::question::Kind;
 use crate::language::Language;

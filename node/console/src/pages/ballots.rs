@@ -18,7 +18,7 @@ pub(super) mod words;
 use askama::Template;
 use comity_client::answer::{Ballot, BallotFilter};
 use comity_core::list::tabled_together::BallotClass;
-use comity_core::rpc::Rpc;
+use comity_core::messages::rpc::Rpc;
 
 use self::open::{groups, open_ballots};
 use self::words::Words;

@@ -11,7 +11,7 @@ mod votes;
 use askama::Template;
 use comity_core::Role;
 use comity_core::list::tabled_together::BallotClass;
-use comity_core::rpc::Rpc;
+use comity_core::messages::rpc::Rpc;
 
 use self::entries::Purpose;
 use self::selection::Selection;

@@ -14,7 +14,7 @@ use askama::Template;
 use comity_client::TabledText;
 use comity_client::answer::{Ballot, BallotKind, ProposalStatus, Record, Tasks};
 use comity_core::list::CaseId;
-use comity_core::rpc::Rpc;
+use comity_core::messages::rpc::Rpc;
 use futures::future::OptionFuture;
 use futures::{join, try_join};
 

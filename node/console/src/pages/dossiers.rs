@@ -4,7 +4,7 @@ mod approved;
 mod download;
 mod request;
 
-use comity_core::rpc::Rpc;
+use comity_core::messages::rpc::Rpc;
 
 use crate::page::Page;
 

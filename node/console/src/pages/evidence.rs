@@ -10,8 +10,8 @@ mod register;
 mod show;
 mod targets;
 
+use comity_core::messages::rpc::Rpc;
 use comity_core::records::document::Evidence;
-use comity_core::rpc::Rpc;
 
 use super::editor::step::Draft as _;
 use crate::page::Page;

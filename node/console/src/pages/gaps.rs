@@ -11,7 +11,7 @@ mod list;
 mod measures;
 mod show;
 
-use comity_core::rpc::Rpc;
+use comity_core::messages::rpc::Rpc;
 
 use self::batch::Batch;
 use crate::page::Page;

@@ -2,9 +2,9 @@
 
 use askama::Template;
 use comity_client::answer::{Record, RecordChange};
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
+use comity_core::messages::rpc::Rpc;
 use comity_core::records::document::CustodyEvent;
-use comity_core::rpc::Rpc;
 use comity_core::timestamp::Timestamp;
 use jiff::civil::Time;
 

@@ -1,8 +1,8 @@
 //! The procedure and the markings, on one short page.
 
 use askama::Template;
+use comity_core::messages::rpc::Rpc;
 use comity_core::records::marking::Tier;
-use comity_core::rpc::Rpc;
 
 use crate::marking::{self, HighestMarking};
 use crate::page::{Page, PageContent};

@@ -6,8 +6,8 @@ mod show;
 
 use askama::Template;
 use comity_client::answer::{Record, RecordFilter};
+use comity_core::messages::rpc::Rpc;
 use comity_core::records::document::Incident;
-use comity_core::rpc::Rpc;
 use comity_core::{RecordKind, Role};
 
 use super::editor::step::Draft as _;

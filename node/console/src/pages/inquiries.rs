@@ -6,8 +6,8 @@ mod write;
 
 use comity_client::answer::{InquiryState, InquiryStatus, Record};
 use comity_core::Role;
+use comity_core::messages::rpc::Rpc;
 use comity_core::records::document::ReadBody;
-use comity_core::rpc::Rpc;
 
 use self::words::Words;
 use super::proposals::share;

@@ -19,7 +19,7 @@ mod words;
 use askama::Template;
 use comity_client::answer::Entry;
 use comity_core::Role;
-use comity_core::rpc::Rpc;
+use comity_core::messages::rpc::Rpc;
 
 pub(super) use self::entry::breadcrumbs;
 use self::entry::{name, status};

@@ -6,7 +6,7 @@ mod words;
 use comity_client::Undecided;
 use comity_client::answer::MatchDecision;
 use comity_core::Role;
-use comity_core::rpc::Rpc;
+use comity_core::messages::rpc::Rpc;
 
 use self::words::{Words, decided, support};
 use crate::case::source_record;

@@ -1,7 +1,7 @@
 //! The pages that the header has no room for.
 
 use askama::Template;
-use comity_core::rpc::Rpc;
+use comity_core::messages::rpc::Rpc;
 
 use super::list_work::{GAPS_PATH, LISTS_PATH, MATCHES_PATH, SCOPE_PATH};
 use super::navigation::{SUBJECTS, is_in_header};

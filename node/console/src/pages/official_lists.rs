@@ -3,7 +3,7 @@
 use comity_client::answer::{ListChanges, Snapshot};
 use comity_client::wire::text_or_empty;
 use comity_core::list::EntryId;
-use comity_core::rpc::Rpc;
+use comity_core::messages::rpc::Rpc;
 
 use crate::language::Language;
 use crate::marking::HighestMarking;

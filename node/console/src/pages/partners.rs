@@ -14,7 +14,7 @@ mod take_back;
 
 use askama::Template;
 use comity_client::answer::{BlockedAnswer, Policy};
-use comity_core::rpc::Rpc;
+use comity_core::messages::rpc::Rpc;
 use futures::try_join;
 
 use self::confirm::Unconfirmed;

@@ -5,9 +5,9 @@ mod chosen;
 use askama::Template;
 use comity_client::Coded;
 use comity_client::answer::{PersonalDataHit, PersonalDataHits};
+use comity_core::messages::rpc::Rpc;
 use comity_core::personal_data::holdings::{Ended, NotSearched, Place, Searched};
 use comity_core::records::document::Title;
-use comity_core::rpc::Rpc;
 use comity_core::{RecordKind, Role};
 
 use super::record_page;

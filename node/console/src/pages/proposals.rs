@@ -15,7 +15,7 @@ mod status;
 mod table;
 mod would_see;
 
-use comity_core::rpc::Rpc;
+use comity_core::messages::rpc::Rpc;
 
 use crate::page::Page;
 

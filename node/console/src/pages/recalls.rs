@@ -4,7 +4,7 @@ mod made;
 pub(super) mod received;
 
 use comity_client::answer::{ListedRecall, Recall, RetainedCopy};
-use comity_core::rpc::Rpc;
+use comity_core::messages::rpc::Rpc;
 use comity_core::{RecordId, Role};
 
 use super::record_page::{self, RecordPage};

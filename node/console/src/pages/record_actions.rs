@@ -11,9 +11,9 @@ mod withdraw;
 
 use comity_client::answer::{Record, RecordState};
 use comity_core::Role;
+use comity_core::messages::rpc::Rpc;
 use comity_core::records::document::IntendedUse;
 use comity_core::records::marking::Handling;
-use comity_core::rpc::Rpc;
 
 use crate::page::Page;
 use crate::parts::Cell;

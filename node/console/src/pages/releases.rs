@@ -3,7 +3,7 @@
 mod show;
 mod status;
 
-use comity_core::rpc::Rpc;
+use comity_core::messages::rpc::Rpc;
 
 use self::status::Releases;
 use super::record_page::{self, RecordPage, name_of};

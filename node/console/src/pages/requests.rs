@@ -8,7 +8,7 @@ mod words;
 
 use askama::Template;
 use comity_client::answer::DelistingRequest;
-use comity_core::rpc::Rpc;
+use comity_core::messages::rpc::Rpc;
 
 pub(super) use self::show::facts;
 use self::status::Names;

@@ -3,7 +3,7 @@
 use askama::Template;
 use comity_client::answer::{Approval, ExaminedEntry, NewReviewReasons, ReviewReasons};
 use comity_core::approvals::approval::{ApprovalId, ApprovalKind};
-use comity_core::rpc::Rpc;
+use comity_core::messages::rpc::Rpc;
 use comity_core::{Role, Tier};
 
 use super::editor::marking::TIER;

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use askama::Template;
 use comity_client::answer::ScopeVersion;
+use comity_core::messages::rpc::Rpc;
 use comity_core::official::scope::{Concern, Preview, Scope};
-use comity_core::rpc::Rpc;
 use comity_core::subjects::subject::Programme;
 
 use crate::case::source_record;

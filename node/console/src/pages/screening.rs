@@ -4,7 +4,7 @@ mod result;
 
 use askama::Template;
 use comity_client::answer::{Screening, Snapshot};
-use comity_core::rpc::Rpc;
+use comity_core::messages::rpc::Rpc;
 use comity_core::subjects::subject::SubjectKind;
 use comity_core::subjects::subject::typed_number::plain_digits;
 use comity_names::Customer;

@@ -5,10 +5,10 @@
 
 use askama::Template;
 use comity_client::answer::{Ballot, BallotError, Entry, PersonalDataHit, PersonalDataHits, Titles};
+use comity_core::messages::reason::Reason;
+use comity_core::messages::rpc::Rpc;
 use comity_core::personal_data::holdings::Place;
-use comity_core::reason::Reason;
 use comity_core::records::document::Title;
-use comity_core::rpc::Rpc;
 use comity_core::subjects::subject::SubjectKind;
 use comity_core::{RecordId, Role};
 use comity_names::NameSearch;

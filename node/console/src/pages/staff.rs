@@ -8,8 +8,8 @@ mod table;
 
 use askama::Template;
 use comity_core::Role;
+use comity_core::messages::rpc::Rpc;
 use comity_core::records::clearance::Person;
-use comity_core::rpc::Rpc;
 
 use self::table::StaffTable;
 use crate::fields::address;

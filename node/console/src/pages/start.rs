@@ -2,8 +2,8 @@
 
 use askama::Template;
 use comity_client::answer::{NodeStatus, TaskFilter};
-use comity_core::rpc::Rpc;
-use comity_core::warning::Warning;
+use comity_core::messages::rpc::Rpc;
+use comity_core::messages::warning::Warning;
 use futures::future::join4;
 
 use super::asked::Asked;

@@ -6,8 +6,8 @@ mod words;
 
 use askama::Template;
 use comity_client::answer::{Task, TaskFilter, Tasks};
-use comity_core::rpc::Rpc;
-use comity_core::task::{Incomplete, TaskKind, Tick};
+use comity_core::messages::rpc::Rpc;
+use comity_core::messages::task::{Incomplete, TaskKind, Tick};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 

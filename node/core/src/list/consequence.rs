@@ -4,7 +4,7 @@ use crate::list::ballot_outcome::BallotOutcome;
 use crate::list::command::{BallotId, Choice, Motion};
 use crate::list::entry_id::EntryId;
 use crate::members::member::MemberId;
-use crate::reason::Reason;
+use crate::messages::reason::Reason;
 use crate::timestamp::Timestamp;
 
 /// What a member might do.

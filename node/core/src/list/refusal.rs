@@ -6,7 +6,7 @@ use crate::list::command::{CommandId, MeasureId};
 use crate::list::entry_id::EntryId;
 use crate::members::member::MemberId;
 use crate::members::spiffe::TrustDomain;
-use crate::reason::Reason;
+use crate::messages::reason::Reason;
 use crate::timestamp::Timestamp;
 use crate::violation::{FieldProblem, FieldViolation};
 

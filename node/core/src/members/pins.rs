@@ -11,7 +11,7 @@ use crate::audit::access::AccessedResource;
 use crate::audit::access::certificate::KEY_PREFIX;
 use crate::canonical::Hex32;
 use crate::members::spiffe::{Role, SpiffeId};
-use crate::rpc::{Admits, Rpc};
+use crate::messages::rpc::{Admits, Rpc};
 use crate::violation::{Cause, FieldProblem, Violations};
 
 /// The document's name in the access log and in approvals.

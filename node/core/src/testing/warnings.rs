@@ -5,8 +5,8 @@
 use crate::dsse::KeyId;
 use crate::members::member::MemberId;
 use crate::members::party_group::GroupName;
+use crate::messages::warning::{ClockEvidence, UnreportedCause, Warning};
 use crate::timestamp::Timestamp;
-use crate::warning::{ClockEvidence, UnreportedCause, Warning};
 
 /// At least one warning of each code. `text` stands for every cause, path and setting.
 pub fn warnings(text: &str) -> Vec<Warning> {

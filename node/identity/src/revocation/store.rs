@@ -4,7 +4,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use comity_core::warning::Warning;
+use comity_core::messages::warning::Warning;
 use comity_core::{MemberId, Timestamp};
 use tokio::sync::watch;
 

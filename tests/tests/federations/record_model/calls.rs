@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use comity_client::Node;
-use comity_core::rpc::RPCS;
+use comity_core::messages::rpc::RPCS;
 use comity_proto::v1;
 use futures::future::LocalBoxFuture;
 

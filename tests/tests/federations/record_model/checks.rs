@@ -4,7 +4,7 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 
 use comity_client::accesses::Part;
 use comity_core::Role;
-use comity_core::rpc::Rpc;
+use comity_core::messages::rpc::Rpc;
 use comity_core::sharing::dossier::AUTHORITY_PREFIX;
 use comity_proto::v1;
 use comity_testkit::wait_until;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use comity_client::{CallError, Node};
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_proto::v1;
 use comity_testkit::wait_until;
 use futures::TryStreamExt as _;

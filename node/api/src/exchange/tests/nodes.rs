@@ -14,7 +14,7 @@ use comity_consensus::simulation::Dialler;
 use comity_core::audit::access::certificate::{LoggedCertificate, Port};
 use comity_core::canonical::Hex32;
 use comity_core::list::Submission;
-use comity_core::peer_problem::ExchangeProblem;
+use comity_core::messages::peer_problem::ExchangeProblem;
 use comity_core::records::clearance::People;
 use comity_core::records::marking::equivalence::Equivalences;
 use comity_core::testing::{Federation, member};

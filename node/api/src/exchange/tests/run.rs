@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use comity_app::{AppError, ApprovalView, Node, Origin, Simulated};
 use comity_core::approvals::approval::CautionCode;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::records::document::Document;
 use comity_core::sharing::holder::HolderState;
 use comity_core::sharing::release::ReleaseLevel;

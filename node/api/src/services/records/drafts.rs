@@ -6,7 +6,7 @@ use std::sync::Arc;
 use comity_app::{DraftTarget, DraftWrite, DraftWritten, Node};
 use comity_core::audit::access::{AccessedResource, NOTHING_SHOWN};
 use comity_core::members::pins::{NotAdmitted, Restriction};
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::records::proposal::Proposal;
 use comity_core::{FieldProblem, RecordId};
 use comity_proto::v1;

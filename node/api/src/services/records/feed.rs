@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use comity_app::{FeedChange, GoneReason, Node, RecordFeed, ShownRecord};
 use comity_core::audit::access::{AccessRecord, AccessedResource, NOTHING_SHOWN};
-use comity_core::rpc::Rpc;
+use comity_core::messages::rpc::Rpc;
 use comity_proto::v1;
 use futures::stream::try_unfold;
 use prost::Message as _;

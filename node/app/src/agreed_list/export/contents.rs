@@ -8,7 +8,7 @@ use comity_core::canonical::Hex32;
 use comity_core::checkpoint::SignedCheckpoint;
 use comity_core::list::export::annulling_leaves;
 use comity_core::list::{EntryId, ListState, Publication};
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 
 use crate::agreed_list::AgreedList;
 use crate::boxed::boxed;

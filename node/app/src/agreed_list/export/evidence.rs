@@ -7,7 +7,7 @@ use comity_core::Envelope;
 use comity_core::canonical::Hex32;
 use comity_core::list::Evidence;
 use comity_core::list::export::ExportedPublication;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 
 use crate::agreed_list::AgreedList;
 use crate::error::{AppError, InternalError};

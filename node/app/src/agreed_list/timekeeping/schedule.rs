@@ -12,7 +12,7 @@ use comity_core::list::{Attestation, ListState};
 use comity_core::{MemberId, Timestamp};
 
 /// List time is current up to this age. It is also the interval while list time matters at any moment.
-pub(super) const CURRENT_S: i64 = comity_core::news::LIST_TIME_LAG_S;
+pub(super) const CURRENT_S: i64 = comity_core::messages::news::LIST_TIME_LAG_S;
 /// An attestation is answered if it is this much newer than the node's own. A node can attest once a minute, so its last wave has always
 /// left list time current, or it can begin a new one.
 const ANSWER_AFTER_S: i64 = CURRENT_S - 60;

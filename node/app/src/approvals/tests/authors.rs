@@ -2,7 +2,7 @@
 
 use comity_core::Timestamp;
 use comity_core::approvals::action::{Action, PolicyAction};
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::testing::member;
 use comity_store::approvals::{Approval, ApprovalState};
 

@@ -1,7 +1,7 @@
 //! For every kind of action: its key and the state that it rests on, or why it has none.
 
 use comity_core::approvals::action_name::ActionName;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 
 use super::events::Event;
 use super::rows::{self, Row, Scene};

@@ -1,8 +1,8 @@
 //! A request for delisting gets one answer.
 
 use comity_core::list::EntryId;
-use comity_core::news::NewsKind;
-use comity_core::reason::Reason;
+use comity_core::messages::news::NewsKind;
+use comity_core::messages::reason::Reason;
 use comity_core::testing::member;
 use comity_core::{RecordId, RecordKind};
 use comity_store::records::{NewShare, StoredShare};

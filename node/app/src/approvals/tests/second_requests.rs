@@ -2,7 +2,7 @@
 
 use comity_core::approvals::action::CommandAction;
 use comity_core::list::{BallotId, Choice};
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::{RecordId, SpiffeId};
 use serde_json::json;
 

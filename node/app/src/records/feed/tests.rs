@@ -1,5 +1,5 @@
 use comity_core::RecordKind;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::testing::member;
 
 use super::*;

@@ -3,7 +3,7 @@
 use comity_core::approvals::approval::ApprovalId;
 use comity_core::canonical::Hex32;
 use comity_core::list::EntryId;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::records::proposal::Proposal;
 use comity_core::{MemberId, RecordId, VersionId, canonical};
 use comity_proto::v1;

@@ -1,7 +1,7 @@
 //! The status of an approval, as a tag.
 
 use comity_client::answer::{Approval, ApprovalState};
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 
 use super::words::Words;
 use crate::language::Language;

@@ -8,8 +8,8 @@ use comity_core::audit::access::Outcome;
 use comity_core::audit::access::certificate::names_certificate;
 use comity_core::list::EntryId;
 use comity_core::members::pins::{PINS, PINS_APPLIED, PINS_FROM_FILE};
-use comity_core::reason::Reason;
-use comity_core::rpc::{Recording, Rpc};
+use comity_core::messages::reason::Reason;
+use comity_core::messages::rpc::{Recording, Rpc};
 use comity_core::{MemberId, RecordId, Role, SpiffeId};
 
 use super::period::Period;

@@ -6,7 +6,7 @@ use comity_core::audit::access::APPROVER_PREFIX;
 use comity_core::audit::access::NOTHING_SHOWN;
 use comity_core::audit::access::certificate::{ISSUED_PREFIX, KEY_PREFIX, SERIAL_PREFIX};
 use comity_core::audit::access::review::{CHECKPOINT_PREFIX, REPORT_PREFIX};
-use comity_core::rpc::Rpc;
+use comity_core::messages::rpc::Rpc;
 use comity_core::{RecordId, Role, SpiffeId};
 
 use super::question::{Kind, whole_id};

@@ -9,10 +9,10 @@ use comity_core::audit::access::certificate::{PRESENTED, Port};
 use comity_core::audit::access::review::{REVIEW, SIGNED_OFF};
 use comity_core::audit::access::{LOG_WRITTEN_AGAIN, PAGE_RECEIVED, PAGE_SENT, SEGMENT_ARCHIVED, TABLED};
 use comity_core::members::pins::{PINS, PINS_APPLIED, PINS_FROM_FILE, PinEvent};
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
+use comity_core::messages::task::Tick;
 use comity_core::sharing::recall;
 use comity_core::sharing::release::HardRule;
-use comity_core::task::Tick;
 
 use crate::language::Language;
 

@@ -3,7 +3,7 @@
 use comity_client::answer::Ballot;
 use comity_client::signing;
 use comity_core::list::BallotId;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 
 use super::read::read;
 use crate::page::Done;

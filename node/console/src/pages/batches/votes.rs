@@ -7,7 +7,7 @@ use comity_client::answer::{AcknowledgeError, Acknowledged, Ballot, BallotFilter
 use comity_core::approvals::approval::ApprovalKind;
 use comity_core::list::tabled_together::BallotClass;
 use comity_core::list::{self, BallotAnswer, BallotId, Command};
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 
 use super::report;
 use super::selection::{Check, Choose, IDS, Selection, pending, pending_tag};

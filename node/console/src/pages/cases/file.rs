@@ -7,7 +7,7 @@ use comity_client::answer::{
 };
 use comity_core::list::CaseId;
 use comity_core::list::consolidated_text::ConsolidatedText;
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::records::document::LinkTarget;
 use comity_core::{RecordId, RecordKind, Role};
 use futures::try_join;

@@ -1,8 +1,8 @@
 //! What is open on a case: the reader's own tasks first, then what waits for colleagues and for other states.
 
 use comity_client::answer::{Ballot, DelistingRequest, DelistingState, Record, RecordState, Task, Tasks};
+use comity_core::messages::task::TaskKind;
 use comity_core::records::document::{Stance, Title};
-use comity_core::task::TaskKind;
 
 use super::advice::Advice;
 use super::file::CaseFile;

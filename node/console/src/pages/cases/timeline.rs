@@ -7,7 +7,7 @@ use comity_client::answer::{
 };
 use comity_core::approvals::action::{Act, ActKind};
 use comity_core::list::Ground;
-use comity_core::news::may_precede;
+use comity_core::messages::news::may_precede;
 use comity_core::records::document::{GrantDecision, Stance, Title};
 use comity_core::{MemberId, RecordId};
 use jiff::Timestamp;

@@ -7,7 +7,7 @@ use comity_client::signing::ToSign;
 use comity_client::wire::text_or_empty;
 use comity_client::{GapStep, by_change};
 use comity_core::list::Command;
-use comity_core::rpc::Rpc;
+use comity_core::messages::rpc::Rpc;
 
 use super::batch::{Batch, Words};
 use super::found::{self, GAP, KIND, LIKE, PROGRAMME};

@@ -4,7 +4,7 @@ use askama::Template;
 use comity_client::answer::{Entry, Measure};
 use comity_core::Role;
 use comity_core::list::{Command, EntryId, MeasureId};
-use comity_core::task::Tick;
+use comity_core::messages::task::Tick;
 
 use super::entry::{breadcrumbs, entry_of, name};
 use super::measures::imposes;

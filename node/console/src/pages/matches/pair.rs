@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use askama::Template;
 use comity_client::Undecided;
 use comity_client::answer::{Candidate, MatchDecision, MatchedSubject, MixedText, NewMatchDecision, Titles};
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::subjects::subject::SourceRecord;
 
 use super::words::{Words as Labels, decided, support};

@@ -2,7 +2,7 @@
 
 use comity_client::answer::{NewsLine, Titles};
 use comity_core::code::Code as _;
-use comity_core::news::NewsKind;
+use comity_core::messages::news::NewsKind;
 use comity_core::{RecordId, RecordKind};
 
 use crate::language::Language;

@@ -3,7 +3,7 @@
 use askama::Template;
 use comity_client::answer::{NodeStatus, Policy};
 use comity_core::MemberId;
-use comity_core::warning::Warning;
+use comity_core::messages::warning::Warning;
 
 use super::policy::ensure_officer;
 use crate::marking::HighestMarking;

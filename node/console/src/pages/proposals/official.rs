@@ -3,8 +3,8 @@
 use askama::Template;
 use comity_client::answer::{ImportedRecord, MatchedSubject};
 use comity_core::Role;
+use comity_core::messages::reason::Reason;
 use comity_core::official::designation::Designation;
-use comity_core::reason::Reason;
 use comity_core::subjects::subject::SourceRecord;
 use futures::future::try_join_all;
 

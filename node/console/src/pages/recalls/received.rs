@@ -1,7 +1,7 @@
 //! A record that a partner recalled. The node has deleted its copy, and people must destroy others, such as printed ones.
 
 use comity_client::answer::{RecallAnswer, ReceivedRecall};
-use comity_core::task::Tick;
+use comity_core::messages::task::Tick;
 use comity_core::{RecordId, Role};
 
 use crate::language::Language;

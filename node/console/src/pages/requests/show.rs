@@ -2,7 +2,7 @@
 
 use askama::Template;
 use comity_client::answer::{DelistingRequest, DelistingState, ShareRequest, TaskFilter, Tasks};
-use comity_core::task::{TaskKind, Tick};
+use comity_core::messages::task::{TaskKind, Tick};
 use comity_core::{RecordId, Role};
 
 use super::status::{Names, NotSent, is_to_answer, status_cell};

@@ -5,11 +5,11 @@ use std::collections::BTreeSet;
 use comity_client::answer::{Approval, Task};
 use comity_core::MemberId;
 use comity_core::list::{BallotId, EntryId, Motion, PublishedEvent};
+use comity_core::messages::task::{Remedy, TaskKind};
 use comity_core::official::gaps::GapKind;
 use comity_core::records::document::Title;
 use comity_core::sharing::dossier::DossierChange;
 use comity_core::subjects::subject::Slug;
-use comity_core::task::{Remedy, TaskKind};
 
 use super::words::Words;
 use crate::language::Language;

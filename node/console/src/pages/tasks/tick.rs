@@ -1,7 +1,7 @@
 //! The form that ticks off what was done outside comity, or takes ticks back.
 
 use comity_client::answer::{Task, TaskFilter, Tasks};
-use comity_core::task::Tick;
+use comity_core::messages::task::Tick;
 
 use crate::fields::address;
 use crate::language::Language;

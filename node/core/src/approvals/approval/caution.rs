@@ -3,8 +3,8 @@
 use crate::edtf::PartialDate;
 use crate::list::{BallotId, BallotOutcome, Choice, EntryId, Ground, Motion};
 use crate::members::member::MemberId;
+use crate::messages::reason::Reason;
 use crate::official::gaps::GapKind;
-use crate::reason::Reason;
 use crate::records::document::IntendedUse;
 use crate::records::proposal::IncidentMention;
 use crate::records::record::RecordId;

@@ -2,7 +2,7 @@
 
 use std::str::FromStr;
 
-use crate::reason::Reason;
+use crate::messages::reason::Reason;
 use crate::violation::FieldProblem;
 
 /// Something that was named in a request and is not in the set.

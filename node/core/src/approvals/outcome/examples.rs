@@ -6,8 +6,8 @@ use crate::approvals::outcome::{BallotAfter, NodeAfterLoss, NotInForce, Outcome,
 use crate::canonical::Hex32;
 use crate::list::{BallotOutcome, Choice, EntryId, MeasureId};
 use crate::members::member::MemberId;
+use crate::messages::reason::Reason;
 use crate::personal_data::erasure::ErasureResidue;
-use crate::reason::Reason;
 use crate::records::record::RecordId;
 use crate::sharing::no_access::NoAccess;
 use crate::timestamp::Timestamp;

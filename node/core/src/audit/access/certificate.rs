@@ -3,7 +3,7 @@
 
 use crate::audit::access::{AccessRecord, AccessedResource};
 use crate::canonical::Hex32;
-use crate::rpc::Listener;
+use crate::messages::rpc::Listener;
 use crate::timestamp::Timestamp;
 
 /// The beginning of the resource that names a key.

@@ -2,7 +2,7 @@ use super::in_force::{PinsInForce, PinsVersion};
 use super::*;
 use crate::Timestamp;
 use crate::audit::access::AccessRecord;
-use crate::rpc::{Listener, RPCS};
+use crate::messages::rpc::{Listener, RPCS};
 
 fn key(n: u8) -> Hex32 {
     Hex32([n; 32])

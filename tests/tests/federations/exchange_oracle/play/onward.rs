@@ -1,6 +1,6 @@
 //! Requests for onward release, their answers, grants and recalls.
 
-use comity_core::reason::Reason;
+use comity_core::messages::reason::Reason;
 use comity_core::records::document::Purpose;
 
 use super::*;

@@ -5,7 +5,7 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 use crate::count::counted;
-use crate::warning::Warning;
+use crate::messages::warning::Warning;
 
 /// A warning is given this many days before a disk is full.
 pub const DISK_WARNED_DAYS: u64 = 42;
