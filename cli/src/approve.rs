@@ -24,9 +24,9 @@ use comity_client::answer::{Approval, ApprovalFilter, ApprovalState, DelistingRe
 use comity_client::signing::{self, ToSign};
 use comity_core::approvals::approval::ApprovalId;
 use comity_core::approvals::approval::CautionCode;
-use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::Command;
 use comity_core::messages::reason::Reason;
+use comity_core::signatures::dsse::EnvelopeSignature;
 use comity_identity::SigningKeyFile;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;

@@ -228,7 +228,7 @@ pub(crate) enum MemberCommand {
     )]
     RevokePerson {
         /// The key: 64 hexadecimal digits
-        key: comity_core::dsse::PublicKey,
+        key: comity_core::signatures::dsse::PublicKey,
     },
     /// Set whether this member's decisions need the signatures of two enrolled people; another person must approve
     #[command(after_long_help = "Examples:\n  comity member require-signatures on")]

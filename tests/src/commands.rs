@@ -3,11 +3,11 @@
 use std::time::Duration;
 
 use comity_core::canonical::Hex32;
-use comity_core::dsse::PublicKey;
 use comity_core::list::{
     AttestTime, BallotId, Choice, Command, CommandId, EnrollPerson, ListState, Motion, PublicText, RequireSignatures,
     Table, Vote,
 };
+use comity_core::signatures::dsse::PublicKey;
 use comity_core::{MemberId, RecordId, RecordKind, Role, Timestamp};
 use comity_demo::federation::{Federation, Host};
 use comity_identity::{SigningKeyError, SigningKeyFile};

@@ -7,9 +7,9 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
-use comity_core::dsse::PublicKey;
 use comity_core::members::genesis::{Genesis, GenesisDocument, RosterMember};
 use comity_core::members::rule::Rules;
+use comity_core::signatures::dsse::PublicKey;
 use comity_core::{MemberId, Role, Tier, Timestamp};
 use comity_identity::{Authority, PkiError, SigningKeyError, SigningKeyFile};
 use comity_node::config::Config;

@@ -12,8 +12,8 @@ use comity_core::list::export::{
 use comity_core::list::{Authority, EntryId, EntryTexts, Measure, Publication, PublishedEvent, Statement};
 use comity_core::members::contact::Contact;
 use comity_core::members::genesis::Genesis;
-use comity_core::merkle::MerkleLog;
 use comity_core::records::proposal::PublicPart;
+use comity_core::signatures::merkle::MerkleLog;
 use comity_core::{MemberId, Timestamp};
 use comity_system::parallel::both;
 

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use comity_core::audit::access::bundle::Header;
 use comity_core::audit::access::{AccessRecord, PAGE_RECEIVED, PAGE_SENT};
-use comity_core::checkpoint::{Checkpoint, SignedCheckpoint};
+use comity_core::signatures::checkpoint::{Checkpoint, SignedCheckpoint};
 use comity_core::testing::{AccessLogOf, Federation, instant, member};
 use serde_json::Value;
 

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use comity_client::Node;
 use comity_client::heads::{Heads, NoHeads};
-use comity_core::checkpoint::SignedCheckpoint;
+use comity_core::signatures::checkpoint::SignedCheckpoint;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use comity_system::file::read_bounded;

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use comity_core::KeyId;
-use comity_core::dsse::PublicKey;
+use comity_core::signatures::dsse::PublicKey;
 use comity_identity::SigningKeyFile;
 use comity_identity::decision_key::{DecisionKey, KeyPlace};
 use comity_identity::token::TokenKey;

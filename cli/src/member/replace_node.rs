@@ -9,8 +9,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use comity_client::invitation::Invitation;
-use comity_core::dsse::PublicKey;
 use comity_core::members::roster::{MemberState, MemberStatus};
+use comity_core::signatures::dsse::PublicKey;
 use comity_core::{KeyId, MemberId};
 use comity_identity::decision_key::DecisionKey;
 use comity_identity::{Authority, SigningKeyFile, passphrase, pki as authority};

@@ -3,7 +3,7 @@
 use comity_client::Node;
 use comity_client::answer::{Member, Roster};
 use comity_core::counted;
-use comity_core::dsse::PublicKey;
+use comity_core::signatures::dsse::PublicKey;
 use comity_core::{KeyId, MemberId};
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;

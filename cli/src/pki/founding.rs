@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use comity_core::dsse::PublicKey;
 use comity_core::members::genesis::RosterMember;
+use comity_core::signatures::dsse::PublicKey;
 use comity_core::{MemberId, Tier, TrustDomain};
 use comity_identity::{Authority, Passphrase, SigningKeyFile, pki};
 use comity_offline::failure::Failure;

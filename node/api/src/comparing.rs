@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use comity_app::{AppError, Node};
 use comity_core::MemberId;
-use comity_core::checkpoint::SignedCheckpoint;
+use comity_core::signatures::checkpoint::SignedCheckpoint;
 use comity_proto::v1;
 use comity_proto::v1::witness_service_client::WitnessServiceClient;
 use tokio::task::JoinSet;

@@ -9,7 +9,7 @@ use std::time::Duration;
 use comity_app::Node;
 use comity_consensus::cosign::{Agreed, CosignError, Heads};
 use comity_core::MemberId;
-use comity_core::checkpoint::SignedCheckpoint;
+use comity_core::signatures::checkpoint::SignedCheckpoint;
 use comity_proto::v1;
 use comity_proto::v1::checkpoint_service_client::CheckpointServiceClient;
 use tokio::time::Instant;

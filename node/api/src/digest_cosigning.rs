@@ -7,7 +7,7 @@ use comity_app::Node;
 use comity_consensus::cosign::CosignError;
 use comity_consensus::{Digest, DigestKind};
 use comity_core::MemberId;
-use comity_core::checkpoint::SignedCheckpoint;
+use comity_core::signatures::checkpoint::SignedCheckpoint;
 use comity_proto::v1;
 use comity_proto::v1::checkpoint_service_client::CheckpointServiceClient;
 use tokio::task::JoinSet;

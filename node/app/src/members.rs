@@ -9,13 +9,13 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use comity_consensus::{Consensus, History, Timing};
-use comity_core::dsse::PublicKey;
 use comity_core::members::genesis::{Genesis, RosterMember};
 use comity_core::members::roster::{MemberState, Roster};
 use comity_core::members::rule::Rules;
 use comity_core::messages::warning::Warning;
 use comity_core::records::document::DocumentVersion;
 use comity_core::sharing::release::Party;
+use comity_core::signatures::dsse::PublicKey;
 use comity_core::{KnownSync, MemberId, Role, SpiffeId, Timestamp, TrustDomain};
 use ed25519_dalek::{SigningKey, VerifyingKey};
 

@@ -16,11 +16,11 @@ use std::sync::{Mutex, PoisonError};
 use comity_consensus::{AccessLogMark, Consensus};
 use comity_core::audit::access::witness::answers_needed;
 use comity_core::audit::access::{AccessRecord, AccessedResource};
-use comity_core::checkpoint::{Checkpoint, InvalidCheckpoint, SignedCheckpoint};
-use comity_core::dsse::PublicKey;
 use comity_core::members::roster::MemberStatus;
 use comity_core::messages::peer_problem::WitnessProblem;
 use comity_core::messages::reason::Reason;
+use comity_core::signatures::checkpoint::{Checkpoint, InvalidCheckpoint, SignedCheckpoint};
+use comity_core::signatures::dsse::PublicKey;
 use comity_core::{FieldProblem, KnownSync, MemberId, SpiffeId, Violations};
 use tokio::sync::{Semaphore, watch};
 

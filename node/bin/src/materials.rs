@@ -5,11 +5,11 @@ use std::sync::Arc;
 
 use comity_app::Keys;
 use comity_consensus::cosign::Heads;
-use comity_core::checkpoint::SignedCheckpoint;
 use comity_core::list::ListState;
 use comity_core::members::genesis::{Genesis, RosterMember};
 use comity_core::members::roster::{KeptRoster, Roster};
 use comity_core::records::marking::equivalence::Equivalences;
+use comity_core::signatures::checkpoint::SignedCheckpoint;
 use comity_core::{MemberId, Role};
 use comity_identity::{
     ChainError, Credentials, DnsCredentials, MemberAnchors, Proxy, RefusedCertificate, SharedCredentials,

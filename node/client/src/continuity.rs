@@ -1,7 +1,7 @@
 //! Checks that the log of a verified bundle continues older checkpoints.
 
 use comity_core::audit::access::{Unattested, parse_log_origin};
-use comity_core::checkpoint::{Checkpoint, SignedCheckpoint};
+use comity_core::signatures::checkpoint::{Checkpoint, SignedCheckpoint};
 
 use crate::bundle::{Trust, Verified};
 use crate::log_proof::{Losses, Older, Tampering, incarnation};

@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use comity_core::MemberId;
 use comity_core::audit::access::{Attested, LogRoster, Unattested};
-use comity_core::checkpoint::{Checkpoint, InvalidCheckpoint, SignedCheckpoint};
 use comity_core::list::export::{UnprovenExport, VerifiedList};
 use comity_core::messages::reason::Reason;
+use comity_core::signatures::checkpoint::{Checkpoint, InvalidCheckpoint, SignedCheckpoint};
 use comity_proto::v1;
 
 use crate::bundle::Trust;

@@ -1,6 +1,6 @@
 //! Checks a node's whole access log: every leaf, the search index and the archives.
 
-use comity_core::checkpoint::SignedCheckpoint;
+use comity_core::signatures::checkpoint::SignedCheckpoint;
 
 use crate::accesses::{IndexCheck, IndexProgress};
 use crate::answer::ArchivedSegment;

@@ -8,7 +8,7 @@ fn leaf(n: u64) -> AccessLeaf {
 }
 
 fn checkpoint(leaves: &[AccessLeaf]) -> Checkpoint {
-    let root = comity_core::merkle::root_of(leaves.iter().map(AccessLeaf::hash));
+    let root = comity_core::signatures::merkle::root_of(leaves.iter().map(AccessLeaf::hash));
     Checkpoint { origin: "fr.comity.example/access-log/1".into(), size: leaves.len() as u64, root }
 }
 

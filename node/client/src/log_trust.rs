@@ -2,7 +2,7 @@
 
 use comity_core::audit::access::{AccessLeaf, Attested};
 use comity_core::canonical::Hex32;
-use comity_core::checkpoint::InvalidCheckpoint;
+use comity_core::signatures::checkpoint::InvalidCheckpoint;
 use comity_proto::v1;
 use tokio::task::JoinSet;
 

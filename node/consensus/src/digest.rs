@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use comity_core::checkpoint::{Checkpoint, SignedCheckpoint};
 use comity_core::list::export::cosigners_of;
 use comity_core::members::genesis::Genesis;
 use comity_core::members::roster::Voters;
+use comity_core::signatures::checkpoint::{Checkpoint, SignedCheckpoint};
 
 /// What a digest is of.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use comity_core::list::{ListState, SEGMENT_COMMANDS};
 use comity_core::members::genesis::Genesis;
-use comity_core::merkle;
+use comity_core::signatures::merkle;
 
 use crate::log_store::LogStore;
 use crate::off_thread::off_thread;

@@ -3,9 +3,9 @@
 use std::io;
 
 use comity_core::canonical::Hex32;
-use comity_core::dsse::Envelope;
 use comity_core::list::SEGMENT_COMMANDS;
-use comity_core::merkle;
+use comity_core::signatures::dsse::Envelope;
+use comity_core::signatures::merkle;
 
 /// The envelopes of a segment. One that exists has the root that it was made with.
 #[derive(Debug)]

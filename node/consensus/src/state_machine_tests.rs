@@ -28,7 +28,7 @@ async fn refusals_are_reported_and_only_accepted_commands_become_leaves() {
     let mut erased = tabling.clone();
     erased.public_text = None;
     let closed = federation.vote(member("FR"), Hex32([5; 32]), Choice::Yes, 2);
-    let mut waiting = applied.wait_for(comity_core::merkle::leaf_hash(&closed.envelope), command_id(2));
+    let mut waiting = applied.wait_for(comity_core::signatures::merkle::leaf_hash(&closed.envelope), command_id(2));
     let yes = federation.vote(member("DE"), ballot, Choice::Yes, 3);
     let entries = [
         entry(0, Payload::Blank),

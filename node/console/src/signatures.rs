@@ -3,8 +3,8 @@
 
 use comity_client::answer::Approval;
 use comity_client::signing::{self, SigningKeyFile, ToSign};
-use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::Command;
+use comity_core::signatures::dsse::EnvelopeSignature;
 
 use crate::page::Done;
 use crate::pages::approvals::cautions::{marking, of_approval_in_full};

@@ -8,16 +8,16 @@ use proptest::prelude::*;
 use proptest::sample::Index;
 
 use crate::canonical::{self, Hex32};
-use crate::checkpoint::SignedCheckpoint;
-use crate::dsse::Envelope;
 use crate::list::export::ListExport;
 use crate::list::{Choice, ListState, PublicText, Submission, check_accepted};
 use crate::members::genesis::Genesis;
-use crate::merkle;
 use crate::records::proposal::{Proposal, PublicPart};
 use crate::records::record::{RecordId, RecordKind, VersionId};
 use crate::sharing::release::ReleaseLevel;
 use crate::sharing::view::{Change, PAGE_TYPE, PageItem, PageStatement, SealedItem, Views, verify_page};
+use crate::signatures::checkpoint::SignedCheckpoint;
+use crate::signatures::dsse::Envelope;
+use crate::signatures::merkle;
 use crate::testing::{Depth, Federation, History, MemberKeys, member, public_text};
 
 pub(crate) const PROPOSAL: &str = r#"{"title":"Case of Ada","marking":{"tier":"confidential","caveats":["orcon"],"releasable_to":["DE","OPCW"],
@@ -158,7 +158,7 @@ fn read_names(text: &str) {
     reads_back::<crate::SpiffeId>(text);
     reads_back::<crate::TrustDomain>(text);
     reads_back::<crate::KeyId>(text);
-    reads_back::<crate::dsse::PublicKey>(text);
+    reads_back::<crate::signatures::dsse::PublicKey>(text);
     reads_back::<crate::edtf::DateRange>(text);
     reads_back::<crate::members::rule::Rule>(text);
     reads_back::<crate::list::EntryId>(text);

@@ -23,7 +23,6 @@ pub use self::snapshot::Snapshot;
 pub use self::tries::{is_thorough, tries};
 pub use self::warnings::warnings;
 use crate::canonical::{self, Hex32};
-use crate::dsse::PublicKey;
 use crate::list::{
     AttestTime, BallotId, Choice, Command, CommandId, ListState, Motion, PublicText, Submission, Table, Vote, Withdraw,
 };
@@ -33,6 +32,7 @@ use crate::members::rule::{Rule, Rules};
 use crate::records::marking::Tier;
 use crate::records::proposal::PublicPart;
 use crate::records::record::{RecordId, RecordKind};
+use crate::signatures::dsse::PublicKey;
 use crate::timestamp::Timestamp;
 
 /// The private keys of one member.

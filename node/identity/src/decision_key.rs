@@ -5,8 +5,8 @@ use std::path::Path;
 use std::str::FromStr;
 
 use comity_core::KeyId;
-use comity_core::dsse::{EnvelopeSignature, pre_authentication_encoding};
 use comity_core::list::Command;
+use comity_core::signatures::dsse::{EnvelopeSignature, pre_authentication_encoding};
 use ed25519_dalek::{Signer as _, VerifyingKey};
 
 use crate::key_file;

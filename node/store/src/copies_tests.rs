@@ -1,6 +1,6 @@
-use comity_core::merkle::{self, MerkleLog};
 use comity_core::sharing::release::ReleaseLevel;
 use comity_core::sharing::view::{Change, Views};
+use comity_core::signatures::merkle::{self, MerkleLog};
 
 use super::*;
 use crate::database::Connection;

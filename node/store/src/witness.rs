@@ -4,7 +4,7 @@
 
 use comity_core::audit::access::parse_log_origin;
 use comity_core::audit::access::witness::{Known, Offered, OtherWitnesses, Unwitnessed};
-use comity_core::checkpoint::{Checkpoint, SignedCheckpoint};
+use comity_core::signatures::checkpoint::{Checkpoint, SignedCheckpoint};
 use comity_core::{MemberId, Timestamp};
 
 use crate::boxed::boxed;

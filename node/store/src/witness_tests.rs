@@ -1,6 +1,6 @@
 use comity_core::audit::access::log_origin;
-use comity_core::checkpoint::Checkpoint;
-use comity_core::merkle::{MerkleLog, leaf_hash};
+use comity_core::signatures::checkpoint::Checkpoint;
+use comity_core::signatures::merkle::{MerkleLog, leaf_hash};
 use ed25519_dalek::SigningKey;
 
 use super::*;

@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::MemberId;
-use comity_core::dsse::PublicKey;
 use comity_core::list::{Command, ListState, PublicText, Submission};
 use comity_core::members::roster::MemberState;
+use comity_core::signatures::dsse::PublicKey;
 use comity_core::testing::MemberKeys;
 use ed25519_dalek::SigningKey;
 

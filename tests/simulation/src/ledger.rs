@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use comity_core::MemberId;
 use comity_core::canonical::Hex32;
 use comity_core::list::Submission;
-use comity_core::merkle;
+use comity_core::signatures::merkle;
 
 #[derive(Debug, Clone)]
 pub(crate) struct Submitted {

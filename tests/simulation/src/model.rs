@@ -15,7 +15,7 @@ use comity_core::members::calendar::{days_after, months_after};
 use comity_core::members::genesis::Genesis;
 use comity_core::members::roster::MemberStatus;
 use comity_core::members::rule::{Rule, Rules};
-use comity_core::merkle;
+use comity_core::signatures::merkle;
 use comity_core::{Envelope, KeyId, MemberId, RecordId, Timestamp};
 use sha2::{Digest as _, Sha256};
 

@@ -4,12 +4,13 @@
 use crate::support::{PATIENCE, Setup};
 use comity_cli::Exit;
 use comity_core::canonical::Hex32;
-use comity_core::dsse::Envelope;
 use comity_core::records::document::Document;
 use comity_core::sharing::recall::{RecallStatement, sign_recall};
 use comity_core::sharing::release::ReleaseLevel;
 use comity_core::sharing::view::{Change, PageItem, PageStatement, SealedItem, Views, sign_page, verify_receipt};
-use comity_core::{MemberId, RecordId, RecordKind, Role, VersionId, merkle};
+use comity_core::signatures::dsse::Envelope;
+use comity_core::signatures::merkle;
+use comity_core::{MemberId, RecordId, RecordKind, Role, VersionId};
 use comity_demo::federation::Federation;
 use comity_identity::SigningKeyFile;
 use comity_proto::v1;

@@ -6,11 +6,11 @@ use std::path::Path;
 use std::process::Command;
 
 use comity_core::MemberId;
-use comity_core::dsse::PublicKey;
 use comity_core::list::export::Known;
 use comity_core::list::{Choice, EndMeasure, EntryId, Ground, Motion, ReplaceNode, ReplacedKeys, Submission};
 use comity_core::members::contact::Contact;
 use comity_core::members::rule::{BallotKind, Rule, Rules};
+use comity_core::signatures::dsse::PublicKey;
 use comity_core::testing::{
     Depth, Federation, History, MemberKeys, Say, command_id, measure, member, proposal_id, roster_member,
 };

@@ -4,10 +4,10 @@ use std::path::{Path, PathBuf};
 
 use comity_client::invitation::Invitation;
 use comity_client::signing;
-use comity_core::dsse::PublicKey;
 use comity_core::list::{Command, ReplaceNode};
 use comity_core::members::genesis::RosterMember;
 use comity_core::members::roster::MemberState;
+use comity_core::signatures::dsse::PublicKey;
 use comity_identity::decision_key::DecisionKey;
 use comity_identity::{Authority, SigningKeyFile, pki as authority};
 use comity_offline::failure::Failure;

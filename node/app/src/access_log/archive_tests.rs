@@ -2,8 +2,8 @@ use std::io::Read as _;
 
 use comity_core::audit::access::bundle::BundleVerifier;
 use comity_core::audit::access::review::Review;
-use comity_core::checkpoint::Checkpoint;
 use comity_core::messages::reason::Reason;
+use comity_core::signatures::checkpoint::Checkpoint;
 use comity_store::access_log::{AccessFilter, Order};
 use flate2::read::GzDecoder;
 

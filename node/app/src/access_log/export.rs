@@ -7,9 +7,9 @@ use std::ops::Range;
 
 use comity_core::audit::access::bundle::{self, Header, OlderHead, Shape};
 use comity_core::audit::access::{PAGE_RECEIVED, PAGE_SENT};
-use comity_core::checkpoint::SignedCheckpoint;
-use comity_core::merkle::Subtree;
 use comity_core::messages::reason::Reason;
+use comity_core::signatures::checkpoint::SignedCheckpoint;
+use comity_core::signatures::merkle::Subtree;
 use comity_core::{FieldProblem, MemberId, Timestamp, Violations};
 use comity_store::access_log::{AccessFilter, Order, StoredLeaf};
 use futures::Stream;

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use comity_consensus::{Digest, DigestKind, StateDigest};
-use comity_core::checkpoint::{Checkpoint, SignedCheckpoint};
 use comity_core::list::export::ExportedPublication;
+use comity_core::signatures::checkpoint::{Checkpoint, SignedCheckpoint};
 use futures::{Stream, StreamExt as _};
 
 use super::recipients_roster::RecipientsRoster;

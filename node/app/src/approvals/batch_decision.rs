@@ -6,7 +6,7 @@ use std::time::Duration;
 use comity_core::approvals::action::{BatchAction, CommandAction};
 use comity_core::approvals::approval::ItemState;
 use comity_core::approvals::outcome::Outcome;
-use comity_core::dsse::EnvelopeSignature;
+use comity_core::signatures::dsse::EnvelopeSignature;
 use comity_core::{FieldProblem, SpiffeId, Violations};
 use comity_store::approvals::{Approval, ApprovalError, ApprovalState};
 use comity_store::restriction_lines::Restriction;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use comity_core::approvals::action::{Action, BatchAction};
-use comity_core::dsse::EnvelopeSignature;
+use comity_core::signatures::dsse::EnvelopeSignature;
 use comity_core::{FieldProblem, SpiffeId, Violations};
 use comity_store::approvals::ApprovalSignature;
 

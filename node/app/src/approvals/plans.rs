@@ -2,8 +2,8 @@
 
 use comity_core::approvals::action::{Action, LogAction, RecallAction, RecordAction};
 use comity_core::approvals::outcome::Outcome;
-use comity_core::dsse::EnvelopeSignature;
 use comity_core::messages::reason::Reason;
+use comity_core::signatures::dsse::EnvelopeSignature;
 use comity_core::{RecordId, SpiffeId};
 use comity_store::approvals::{Approval, ApprovalState};
 

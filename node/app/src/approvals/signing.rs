@@ -4,9 +4,9 @@
 use std::collections::BTreeSet;
 
 use comity_core::approvals::action::Action;
-use comity_core::dsse::EnvelopeSignature;
 use comity_core::members::roster::MemberState;
 use comity_core::messages::reason::Reason;
+use comity_core::signatures::dsse::EnvelopeSignature;
 use comity_core::{KeyId, SpiffeId};
 use comity_store::approvals::ApprovalSignature;
 

@@ -7,10 +7,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use comity_core::approvals::action::{Act, Action, RecallAction, RecordAction};
 use comity_core::approvals::approval::{BatchCounts, CautionCode};
 use comity_core::audit::access::AccessedResource;
-use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::{BallotId, EntryId, Motion};
 use comity_core::messages::reason::Reason;
 use comity_core::messages::task::Deadline;
+use comity_core::signatures::dsse::EnvelopeSignature;
 use comity_core::{Marking, MemberId, Timestamp};
 use comity_store::approvals::Approval;
 

@@ -2,10 +2,10 @@
 
 use comity_core::SpiffeId;
 use comity_core::approvals::approval::LeftOut;
-use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::tabled_together::BallotClass;
 use comity_core::list::{CommandId, Refusal};
 use comity_core::messages::reason::Reason;
+use comity_core::signatures::dsse::EnvelopeSignature;
 
 use crate::ballots::commands::Prepared;
 use crate::ballots::left_out::{distinct, ensure_class, left_out};

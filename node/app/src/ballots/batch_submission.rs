@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use comity_core::approvals::action::{BatchAction, CommandAction};
 use comity_core::approvals::approval::ItemState;
 use comity_core::approvals::outcome::Outcome;
-use comity_core::dsse::EnvelopeSignature;
+use comity_core::signatures::dsse::EnvelopeSignature;
 use comity_store::approvals::ItemResult;
 
 use crate::ballots::Ballots;

@@ -2,7 +2,6 @@
 
 use comity_core::approvals::action::{CommandAction, KeySignature};
 use comity_core::canonical::Hex32;
-use comity_core::dsse::{Envelope, EnvelopeSignature, pre_authentication_encoding};
 use comity_core::list::{
     Accepted, AttachMeasure, Command, CommandId, EndMeasure, EntryId, ExtendHold, Hold, LiftHold, Motion, Object,
     PublicText, Refusal, Review, Statement, Submission, Table, Vote, Withdraw, check_submission,
@@ -10,6 +9,7 @@ use comity_core::list::{
 use comity_core::messages::reason::Reason;
 use comity_core::records::document::DocumentVersion;
 use comity_core::sharing::view::{Views, commitment};
+use comity_core::signatures::dsse::{Envelope, EnvelopeSignature, pre_authentication_encoding};
 use comity_core::{FieldProblem, KeyId, VersionId, Violations, sha256};
 use comity_store::records::StoredRecord;
 

@@ -1,7 +1,7 @@
 //! Submits many commands at once. Consensus sends them in batches, as fast as the line and the leader allow.
 
-use comity_core::dsse::EnvelopeSignature;
 use comity_core::messages::reason::Reason;
+use comity_core::signatures::dsse::EnvelopeSignature;
 use futures::future::join_all;
 
 use crate::ballots::Ballots;

@@ -2,8 +2,8 @@
 //! keys.
 
 use comity_core::approvals::action::{CommandAction, KeySignature};
-use comity_core::dsse::{Envelope, EnvelopeSignature};
 use comity_core::list::{Command, Submission, check_submission};
+use comity_core::signatures::dsse::{Envelope, EnvelopeSignature};
 use comity_core::{FieldProblem, KeyId, MemberId, SpiffeId, Violations};
 
 use crate::action::ApprovalRequest;
@@ -102,7 +102,7 @@ impl Ballots {
     }
 }
 
-type NewKeys = Vec<(&'static str, comity_core::dsse::PublicKey)>;
+type NewKeys = Vec<(&'static str, comity_core::signatures::dsse::PublicKey)>;
 
 /// A summary of a command about keys or people, and the new keys that must sign it.
 fn about(command: &Command, member: MemberId) -> Result<(String, NewKeys), AppError> {

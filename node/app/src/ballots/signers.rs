@@ -1,7 +1,7 @@
 //! Checks people's signatures on this member's deciding commands.
 
-use comity_core::dsse::{Envelope, EnvelopeSignature};
 use comity_core::list::Command;
+use comity_core::signatures::dsse::{Envelope, EnvelopeSignature};
 use comity_core::{FieldProblem, SpiffeId, Violations};
 
 use crate::ballots::Ballots;

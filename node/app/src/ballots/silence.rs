@@ -1,9 +1,9 @@
 //! Actions in the silence procedure. One person acknowledges a ballot; holds and objections need two.
 
 use comity_core::approvals::action::CommandAction;
-use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::{Acknowledge, Ballot, Command, CommandId, Refusal};
 use comity_core::messages::reason::Reason;
+use comity_core::signatures::dsse::EnvelopeSignature;
 use comity_core::{MemberId, SpiffeId};
 
 use crate::action::ApprovalRequest;

@@ -1,7 +1,7 @@
 //! Receipts: a partner's signed confirmation that it received a page.
 
-use comity_core::dsse::Envelope;
 use comity_core::sharing::view::verify_receipt;
+use comity_core::signatures::dsse::Envelope;
 use comity_core::{FieldProblem, MemberId, Violations};
 use comity_store::outbox::{OutboxError, Receipt};
 

@@ -1,11 +1,11 @@
 //! Receiving: what partners' nodes release to this one.
 
 use comity_core::audit::access::{self, AccessRecord, AccessedResource, ExchangedPage};
-use comity_core::dsse::Envelope;
 use comity_core::messages::warning::Warning;
 use comity_core::sharing::view::{
     self, Change, DiscoverView, PageStatement, ProvenItem, ReceiptStatement, SealedItem, sign_receipt, verify_page,
 };
+use comity_core::signatures::dsse::Envelope;
 use comity_core::{FieldProblem, MemberId, Violations};
 use comity_store::copies::{CopyError, Progress, ReceivedItem, ReceivedPage};
 

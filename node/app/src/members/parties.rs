@@ -1,11 +1,11 @@
 //! What follows from a roster for the node of one member, `own`: who its partners are, and which keys count.
 
-use comity_core::dsse::PublicKey;
 use comity_core::members::genesis::RosterMember;
 use comity_core::members::roster::{MemberStatus, Roster};
 use comity_core::messages::reason::Reason;
 use comity_core::records::document::DocumentVersion;
 use comity_core::sharing::release::{Party, PartyStatus};
+use comity_core::signatures::dsse::PublicKey;
 use comity_core::{FieldProblem, MemberId, Violations};
 
 use crate::error::AppError;

@@ -5,8 +5,8 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::dsse::PublicKey;
 use comity_core::members::roster::{MemberState, MemberStatus};
+use comity_core::signatures::dsse::PublicKey;
 use comity_core::{MemberId, Timestamp, canonical};
 use comity_store::expulsions::MEMBERSHIPS;
 use serde::{Deserialize, Serialize};

@@ -1,9 +1,9 @@
 //! Carries out the recalls of partners, and signs the answers.
 
 use comity_core::audit::access::AccessedResource;
-use comity_core::dsse::Envelope;
 use comity_core::messages::reason::Reason;
 use comity_core::sharing::recall::{Answer, AnswerStatement, sign_answer, verify_recall};
+use comity_core::signatures::dsse::Envelope;
 use comity_core::{FieldProblem, MemberId, RecordId, Violations};
 use comity_store::StoreError;
 use comity_store::recalls::{NewAnswer, NewReceivedRecall, ReceivedRecall, TakenRecall};

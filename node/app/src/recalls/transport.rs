@@ -1,8 +1,8 @@
 //! Carries recalls and their answers between nodes.
 
 use comity_core::audit::access::AccessedResource;
-use comity_core::dsse::Envelope;
 use comity_core::sharing::recall::{RecallStatement, sign_recall, verify_answer};
+use comity_core::signatures::dsse::Envelope;
 use comity_core::{FieldProblem, MemberId, Violations};
 use comity_store::recalls::{RecallError, ReceivedRecall};
 use tokio::sync::watch;

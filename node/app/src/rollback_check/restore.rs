@@ -8,8 +8,8 @@ use comity_core::approvals::outcome::{NodeAfterLoss, Outcome};
 use comity_core::audit::access::{
     AccessRecord, AccessedResource, DeclaredLoss, LOST_RANGES_MAX, LostRange, log_origin,
 };
-use comity_core::checkpoint::Checkpoint;
 use comity_core::messages::reason::Reason;
+use comity_core::signatures::checkpoint::Checkpoint;
 use comity_core::{FieldProblem, MemberId, SpiffeId, Timestamp, Violations};
 use comity_store::access_log::Head;
 use comity_store::{LostWrites, NationalStore};

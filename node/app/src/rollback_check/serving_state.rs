@@ -5,8 +5,8 @@
 use std::collections::BTreeMap;
 
 use comity_core::audit::access::LostRange;
-use comity_core::checkpoint::{Checkpoint, SignedCheckpoint};
 use comity_core::messages::peer_problem::WitnessProblem;
+use comity_core::signatures::checkpoint::{Checkpoint, SignedCheckpoint};
 use comity_core::{MemberId, SpiffeId, Timestamp};
 
 /// Whether a node serves.

@@ -1,8 +1,8 @@
 //! The checks of a witness that need no store: signatures, forks, and the count of cosignatures.
 
 use comity_core::audit::access::witness::{Opening, OtherWitnesses, incarnation_of};
-use comity_core::checkpoint::{Checkpoint, InvalidCheckpoint, SignedCheckpoint};
 use comity_core::members::roster::Voters;
+use comity_core::signatures::checkpoint::{Checkpoint, InvalidCheckpoint, SignedCheckpoint};
 use comity_core::{FieldProblem, MemberId, TrustDomain, Violations};
 use comity_store::witness::WitnessedLog;
 use ed25519_dalek::VerifyingKey;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use comity_core::MemberId;
-use comity_core::checkpoint::{Checkpoint, SignedCheckpoint};
+use comity_core::signatures::checkpoint::{Checkpoint, SignedCheckpoint};
 
 /// For each log, one report of each witness. A log's reports are in the order in which the witnesses began to
 /// wait, so that no witness can keep another's report from being checked.

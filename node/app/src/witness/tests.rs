@@ -1,6 +1,6 @@
 use comity_core::audit::access::log_origin;
-use comity_core::checkpoint::{Checkpoint, SignedCheckpoint};
-use comity_core::merkle::{MerkleLog, leaf_hash};
+use comity_core::signatures::checkpoint::{Checkpoint, SignedCheckpoint};
+use comity_core::signatures::merkle::{MerkleLog, leaf_hash};
 use comity_core::testing::{MemberKeys, member, roster_member};
 
 use crate::test_node::TestNode;

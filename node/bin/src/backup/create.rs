@@ -8,8 +8,8 @@ use std::time::Duration;
 
 use comity_core::Timestamp;
 use comity_core::canonical::Hex32;
-use comity_core::dsse::PublicKey;
 use comity_core::messages::warning::Warning;
+use comity_core::signatures::dsse::PublicKey;
 use comity_identity::with_causes;
 use comity_store::{KeyFile, OpenError, RESTORED_FILE, SCHEMA_VERSION, Snapshot};
 use comity_system::file::{self, NewFile};

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use age::DecryptError;
 use comity_core::canonical;
-use comity_core::dsse::Envelope;
+use comity_core::signatures::dsse::Envelope;
 use comity_store::SCHEMA_VERSION;
 
 use super::key::PrivateKeys;

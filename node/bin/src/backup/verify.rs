@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use comity_core::dsse::PublicKey;
+use comity_core::signatures::dsse::PublicKey;
 use comity_store::StoreLocation;
 
 use super::error::BackupError;

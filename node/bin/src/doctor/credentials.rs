@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use comity_core::dsse::PublicKey;
 use comity_core::messages::warning::WARNED_DAYS;
+use comity_core::signatures::dsse::PublicKey;
 use comity_core::{KeyId, counted};
 use comity_identity::revocation::RevocationStore;
 use comity_identity::{ChainError, RefusedCertificate, with_causes};

@@ -6,9 +6,9 @@ use std::path::Path;
 use std::sync::Arc;
 
 use comity_core::MemberId;
-use comity_core::dsse::PublicKey;
 use comity_core::list::export::{InvitationHeader, Known, ListExport, TemporaryFile};
 use comity_core::members::genesis::Genesis;
+use comity_core::signatures::dsse::PublicKey;
 use comity_system::gzip::unpacked;
 
 use super::error::{RestoreError, at};

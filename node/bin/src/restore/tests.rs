@@ -4,10 +4,10 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use clap::Parser;
-use comity_core::dsse::PublicKey;
 use comity_core::members::genesis::Genesis;
 use comity_core::members::pins::Pins;
 use comity_core::members::pins::in_force::PinsVersion;
+use comity_core::signatures::dsse::PublicKey;
 use comity_core::{canonical, testing};
 use comity_identity::SigningKeyFile;
 use comity_store::{KeyFile, NationalStore, StoreLocation};

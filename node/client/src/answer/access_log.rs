@@ -1,7 +1,7 @@
 //! The archives of the access log, and contradictions in other members' logs.
 
 use comity_core::MemberId;
-use comity_core::checkpoint::SignedCheckpoint;
+use comity_core::signatures::checkpoint::SignedCheckpoint;
 use comity_proto::v1;
 use jiff::Timestamp;
 use serde::Serialize;

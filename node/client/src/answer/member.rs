@@ -118,7 +118,7 @@ impl Member {
     pub async fn change_keys(
         node: &Node,
         command: &Command,
-        of_new_keys: &[comity_core::dsse::EnvelopeSignature],
+        of_new_keys: &[comity_core::signatures::dsse::EnvelopeSignature],
     ) -> Result<Approval, CallError> {
         let request = v1::ChangeKeysRequest {
             command: Some(signing::to_proto(command)),

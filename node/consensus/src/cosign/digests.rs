@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, MutexGuard, PoisonError};
 
 use comity_core::Timestamp;
-use comity_core::checkpoint::SignedCheckpoint;
 use comity_core::members::roster::Voters;
+use comity_core::signatures::checkpoint::SignedCheckpoint;
 use sqlx::Row as _;
 
 use super::{CosignError, Cosigner};

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 
-use comity_core::checkpoint::Checkpoint;
+use comity_core::signatures::checkpoint::Checkpoint;
 
 /// INVARIANT: each of these roots is on the disk. It is the largest one of its origin that this process recorded, so it is not pruned.
 #[derive(Debug, Default)]

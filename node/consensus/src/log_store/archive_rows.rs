@@ -5,8 +5,8 @@ use std::io;
 use std::ops::Range;
 
 use comity_core::canonical::Hex32;
-use comity_core::dsse::Envelope;
 use comity_core::list::{Command, SEGMENT_COMMANDS};
+use comity_core::signatures::dsse::Envelope;
 use sqlx::sqlite::SqliteConnection;
 
 use super::rows::{broken, column, digest_of, failed, from_sql, to_sql};

@@ -1,8 +1,9 @@
 use std::path::Path;
 use std::sync::LazyLock;
 
+use comity_core::Timestamp;
+use comity_core::signatures::merkle;
 use comity_core::testing::{Federation, member};
-use comity_core::{Timestamp, merkle};
 use comity_testkit::wait_until;
 use tempfile::TempDir;
 

@@ -5,7 +5,7 @@ use std::path::Path;
 use comity_consensus::Tuning;
 use comity_core::Timestamp;
 use comity_core::list::SEGMENT_COMMANDS;
-use comity_core::merkle::{leaf_hash, root_of};
+use comity_core::signatures::merkle::{leaf_hash, root_of};
 use comity_core::testing::member;
 use comity_system::now;
 use comity_testkit::wait_until;

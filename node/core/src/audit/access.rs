@@ -24,9 +24,9 @@ pub use self::origin::{log_origin, parse_log_origin};
 use crate::canonical::{self, Hex32, InvalidJson};
 use crate::members::member::MemberId;
 use crate::members::spiffe::SpiffeId;
-use crate::merkle;
 use crate::records::record::{RecordId, VersionId};
 use crate::sharing::release::HardRule;
+use crate::signatures::merkle;
 use crate::timestamp::Timestamp;
 
 /// The result of an access.

@@ -16,7 +16,6 @@ mod time;
 mod votes;
 
 use crate::canonical::Hex32;
-use crate::dsse::PublicKey;
 use crate::fault::{self, Fault};
 use crate::list::ballot::Ballot;
 use crate::list::checked::{Checked, check_submission};
@@ -28,6 +27,7 @@ use crate::list::refusal::Refusal;
 use crate::list::state::{Accepted, Event, ListState, StatePosition};
 use crate::list::used_ids::UsedId;
 use crate::members::member::MemberId;
+use crate::signatures::dsse::PublicKey;
 
 /// The shortest list time between two states: an hour. Writing one takes longer the larger the list is, so many commands at once cause one.
 const STATE_PAUSE_MICROS: i64 = 3_600 * 1_000_000;

@@ -2,16 +2,16 @@
 //! the right keys is checked when the command is applied.
 
 use crate::canonical::Hex32;
-use crate::dsse::{Envelope, InvalidEnvelope, KeyId, PublicKey};
 use crate::fault::{self, Fault};
 use crate::list::command::{Command, Motion, PublicText, Statement, Submission};
 use crate::list::refusal::Refusal;
 use crate::members::genesis::{check_endpoint, check_roots};
 use crate::members::member::MemberId;
 use crate::members::roster::keyring::Keyring;
-use crate::merkle;
 use crate::records::document_version::DocumentVersion;
 use crate::records::proposal::{Proposal, PublicPart};
+use crate::signatures::dsse::{Envelope, InvalidEnvelope, KeyId, PublicKey};
+use crate::signatures::merkle;
 use crate::subjects::subject::check_prose;
 use crate::violation::{FieldProblem, Violations};
 

@@ -14,7 +14,6 @@ pub use self::measure::{InvalidMeasureId, Measure, MeasureId, MeasureStanding};
 pub use self::motion::{Ground, InvalidGround, Motion, ReplacedKeys};
 pub use self::text::{PublicText, Statement, public_part_digest};
 use crate::canonical::{self, Hex32, InvalidJson};
-use crate::dsse::{Envelope, PublicKey};
 use crate::edtf::PartialDate;
 use crate::list::entry_id::EntryId;
 use crate::members::contact::Contact;
@@ -22,6 +21,7 @@ use crate::members::member::MemberId;
 use crate::members::roster::people::PersonName;
 use crate::members::spiffe::Role;
 use crate::records::document_version::DocumentVersion;
+use crate::signatures::dsse::{Envelope, PublicKey};
 use crate::timestamp::Timestamp;
 
 /// The id of a command: 16 random bytes. An id is used up when a command with it is accepted, not when one is refused.

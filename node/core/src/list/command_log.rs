@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 
 use crate::canonical::Hex32;
-use crate::merkle::{Frontier, MerkleLog, Subtree};
+use crate::signatures::merkle::{Frontier, MerkleLog, Subtree};
 
 /// A segment is a complete subtree of this level.
 const SEGMENT_LEVEL: u32 = 12;
@@ -117,7 +117,7 @@ fn after(segments: &[Hex32]) -> Frontier {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::merkle::{leaf_hash, root_of};
+    use crate::signatures::merkle::{leaf_hash, root_of};
 
     #[test]
     fn roots_are_those_of_the_whole_tree() {

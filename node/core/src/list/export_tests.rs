@@ -5,10 +5,10 @@ use proptest::prelude::*;
 
 use super::*;
 use crate::canonical::Hex32;
-use crate::checkpoint::{Checkpoint, InvalidCheckpoint, SignedCheckpoint};
 use crate::list::{Authority, Choice, Decided, Publication, PublishedEvent, Refusal, Submission};
 use crate::members::member::MemberId;
-use crate::merkle;
+use crate::signatures::checkpoint::{Checkpoint, InvalidCheckpoint, SignedCheckpoint};
+use crate::signatures::merkle;
 use crate::testing::{Depth, Federation, History, MemberKeys, member, public_text, tries};
 
 /// A history with two entries, by FR and by DE. FR, DE and CA voted for both. Three of four are needed. AU voted against the second.

@@ -4,7 +4,6 @@
 use serde::{Deserialize, Serialize};
 
 use crate::canonical::{self, Hex32};
-use crate::dsse::PublicKey;
 use crate::edtf::PartialDate;
 use crate::list::command::{BallotId, Ground, Measure, MeasureId};
 use crate::list::entry_id::EntryId;
@@ -14,7 +13,8 @@ use crate::members::member::MemberId;
 use crate::members::roster::members::MemberState;
 use crate::members::rule::{BallotKind, Rule};
 use crate::members::spiffe::TrustDomain;
-use crate::merkle;
+use crate::signatures::dsse::PublicKey;
+use crate::signatures::merkle;
 use crate::timestamp::Timestamp;
 
 /// What is published.

@@ -19,8 +19,8 @@ use crate::members::genesis::Genesis;
 use crate::members::member::MemberId;
 use crate::members::roster::members::Roster;
 use crate::members::rule::{self, BallotKind};
-use crate::merkle::MerkleLog;
 use crate::records::record::RecordId;
+use crate::signatures::merkle::MerkleLog;
 use crate::timestamp::Timestamp;
 
 /// What an accepted command did.

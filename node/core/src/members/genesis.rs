@@ -6,12 +6,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 
 use crate::canonical::{self, Hex32};
-use crate::dsse::PublicKey;
 use crate::members::contact::Contact;
 use crate::members::member::MemberId;
 use crate::members::rule::{self, Rules};
 use crate::members::spiffe::TrustDomain;
 use crate::records::marking::Tier;
+use crate::signatures::dsse::PublicKey;
 use crate::timestamp::Timestamp;
 use crate::violation::{FieldProblem, Violations};
 

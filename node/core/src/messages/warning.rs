@@ -4,9 +4,9 @@ mod english;
 
 use serde::{Deserialize, Serialize};
 
-use crate::dsse::KeyId;
 use crate::members::member::MemberId;
 use crate::members::party_group::GroupName;
+use crate::signatures::dsse::KeyId;
 use crate::subjects::subject::Slug;
 use crate::timestamp::Timestamp;
 

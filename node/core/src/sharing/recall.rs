@@ -8,10 +8,10 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use crate::canonical::{self, Hex32};
-use crate::dsse::Envelope;
 use crate::members::member::MemberId;
 use crate::records::record::RecordId;
 use crate::sharing::view::RefusedPage;
+use crate::signatures::dsse::Envelope;
 use crate::timestamp::Timestamp;
 
 /// The statement that an originator's node signs to recall a record. It does not contain the reason.

@@ -6,11 +6,11 @@ use crate::audit::access::{
     AccessLeaf, AccessRecord, AccessedResource, ExchangedPage, PAGE_RECEIVED, PAGE_SENT, log_origin,
 };
 use crate::canonical::Hex32;
-use crate::checkpoint::{Checkpoint, SignedCheckpoint};
 use crate::members::genesis::Genesis;
 use crate::members::member::MemberId;
-use crate::merkle::MerkleLog;
 use crate::records::record::{RecordId, RecordKind, VersionId};
+use crate::signatures::checkpoint::{Checkpoint, SignedCheckpoint};
+use crate::signatures::merkle::MerkleLog;
 use crate::timestamp::Timestamp;
 
 /// The log of one member of a [`Federation`]. Leaf `n` always has the same salts.

@@ -3,8 +3,6 @@
 use std::sync::Arc;
 
 use crate::canonical::Hex32;
-use crate::checkpoint::{Checkpoint, SignedCheckpoint};
-use crate::dsse::Envelope;
 use crate::list::export::{
     ExportedAnnulments, ExportedCommands, ExportedPublication, ExportedText, ListExport, annulling_leaves,
 };
@@ -14,7 +12,9 @@ use crate::list::{
 };
 use crate::members::genesis::Genesis;
 use crate::members::member::MemberId;
-use crate::merkle::{self, MerkleLog};
+use crate::signatures::checkpoint::{Checkpoint, SignedCheckpoint};
+use crate::signatures::dsse::Envelope;
+use crate::signatures::merkle::{self, MerkleLog};
 use crate::testing::{Federation, Snapshot, ballot_id, proposal_id};
 
 /// What an export contains.

@@ -1,7 +1,6 @@
 //! Short forms of members' commands, for tests.
 
 use crate::canonical::Hex32;
-use crate::dsse::PublicKey;
 use crate::list::{
     Accepted, Acknowledge, AttachMeasure, BallotId, ChangeContact, Choice, Command, CommandId, EndMeasure,
     EnrollPerson, EntryId, ExtendHold, Hold, LiftHold, Measure, Motion, Object, Refusal, RequireSignatures, Review,
@@ -10,6 +9,7 @@ use crate::list::{
 use crate::members::contact::Contact;
 use crate::members::member::MemberId;
 use crate::members::spiffe::Role;
+use crate::signatures::dsse::PublicKey;
 use crate::testing::{Federation, History, ballot_id, public_text, statement_text};
 use crate::timestamp::Timestamp;
 

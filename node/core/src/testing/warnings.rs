@@ -2,10 +2,10 @@
 
 #![allow(clippy::unwrap_used, reason = "only tests use it")]
 
-use crate::dsse::KeyId;
 use crate::members::member::MemberId;
 use crate::members::party_group::GroupName;
 use crate::messages::warning::{ClockEvidence, UnreportedCause, Warning};
+use crate::signatures::dsse::KeyId;
 use crate::timestamp::Timestamp;
 
 /// At least one warning of each code. `text` stands for every cause, path and setting.

@@ -1,6 +1,6 @@
 //! The checkpoints that this node signed for its own log.
 
-use comity_core::checkpoint::{Checkpoint, SignedCheckpoint};
+use comity_core::signatures::checkpoint::{Checkpoint, SignedCheckpoint};
 use ed25519_dalek::SigningKey;
 
 use crate::access_log::handle::AccessLog;

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use comity_core::canonical::Hex32;
-use comity_core::merkle::{Frontier, Subtree};
+use comity_core::signatures::merkle::{Frontier, Subtree};
 use tlog_tiles::tlog::{self, Hash, HashReader};
 
 use crate::access_log::handle::AccessLog;

@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use comity_core::audit::access::{AccessRecord, ArchivedSegment};
 use comity_core::canonical::Hex32;
-use comity_core::merkle::Frontier;
+use comity_core::signatures::merkle::Frontier;
 
 use crate::access_log::append::DeclaredChange;
 use crate::access_log::filter::{AccessFilter, Order};

@@ -1,8 +1,8 @@
 //! Reads the log from disk. Up to the last checkpoint it uses the stored hashes and compares them with the signed root. After that it
 //! computes the hashes from the leaves.
 
-use comity_core::checkpoint::SignedCheckpoint;
-use comity_core::merkle::Frontier;
+use comity_core::signatures::checkpoint::SignedCheckpoint;
+use comity_core::signatures::merkle::Frontier;
 
 use crate::access_log::proofs::{fetch, frontier_at};
 use crate::access_log::types::{AccessLogError, Tampering};

@@ -7,8 +7,8 @@ use std::path::Path;
 
 use comity_core::audit::access::{AccessRecord, AccessedResource};
 use comity_core::canonical::Hex32;
-use comity_core::checkpoint::SignedCheckpoint;
-use comity_core::merkle::{self, Frontier};
+use comity_core::signatures::checkpoint::SignedCheckpoint;
+use comity_core::signatures::merkle::{self, Frontier};
 use comity_core::testing::tries;
 use ed25519_dalek::SigningKey;
 use sqlx::sqlite::SqliteConnectOptions;

@@ -4,8 +4,8 @@ mod superseded;
 
 use comity_core::audit::access::{AccessRecord, AccessedResource, DeclaredLoss, Outcome};
 use comity_core::canonical::Hex32;
-use comity_core::checkpoint::SignedCheckpoint;
-use comity_core::merkle;
+use comity_core::signatures::checkpoint::SignedCheckpoint;
+use comity_core::signatures::merkle;
 use ed25519_dalek::SigningKey;
 
 use super::*;

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use comity_core::audit::access::AccessLeaf;
-use comity_core::merkle::Frontier;
+use comity_core::signatures::merkle::Frontier;
 use tokio::sync::{Notify, mpsc, watch};
 
 use crate::access_log::append::{Append, DeclaredChange, PreparedLeaf};

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use comity_core::audit::access::AccessLeaf;
 use comity_core::canonical::Hex32;
-use comity_core::merkle::Frontier;
+use comity_core::signatures::merkle::Frontier;
 use comity_tests::Problem;
 use ed25519_dalek::SigningKey;
 use sqlx::sqlite::{SqliteConnectOptions, SqliteJournalMode, SqliteSynchronous};
@@ -38,12 +38,12 @@ pub(super) async fn fill(store: &Path, leaves: u64) -> Result<(), Problem> {
         }
         sqlx::query("COMMIT").execute(&mut connection).await?;
     }
-    let checkpoint = comity_core::checkpoint::Checkpoint {
+    let checkpoint = comity_core::signatures::checkpoint::Checkpoint {
         origin: "fr.comity.example/access-log/1".to_owned(),
         size: frontier.size(),
         root: frontier.root(),
     };
-    let mut signed = comity_core::checkpoint::SignedCheckpoint::unsigned(checkpoint);
+    let mut signed = comity_core::signatures::checkpoint::SignedCheckpoint::unsigned(checkpoint);
     signed.sign(&SigningKey::from_bytes(&[3; 32]));
     sqlx::query("INSERT INTO access_checkpoint (size, note, cosigners) VALUES (?, ?, 0)")
         .bind(i64::try_from(leaves)?)

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::dsse::PublicKey;
 use comity_core::list::Command;
 use comity_core::members::contact::Contact;
 use comity_core::members::genesis::RosterMember;
 use comity_core::members::roster::{MemberStatus, PersonName};
+use comity_core::signatures::dsse::PublicKey;
 use comity_core::{Envelope, MemberId, Timestamp};
 
 use super::signatures::is_signed_by;

@@ -1,7 +1,7 @@
 //! Verifies the signatures of an envelope directly with Ed25519.
 
 use comity_core::Envelope;
-use comity_core::dsse::PublicKey;
+use comity_core::signatures::dsse::PublicKey;
 use ed25519_dalek::Signature;
 
 /// Whether this key signed the envelope's payload and its type.

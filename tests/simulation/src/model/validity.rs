@@ -1,9 +1,9 @@
 //! Whether a node must accept a new and correctly signed command.
 
 use comity_core::MemberId;
-use comity_core::dsse::PublicKey;
 use comity_core::list::{Command, EntryId, Motion};
 use comity_core::members::roster::MemberStatus;
+use comity_core::signatures::dsse::PublicKey;
 
 use super::{Model, subject};
 

@@ -2,10 +2,10 @@
 
 use comity_core::audit::access::log_origin;
 use comity_core::canonical::{self, Hex32};
-use comity_core::checkpoint::{Checkpoint, SignedCheckpoint};
 use comity_core::list::{AttestTime, Command, CommandId, Ground, ListState, Motion, RevokeKeys, RotateKeys};
 use comity_core::members::roster::node_id;
 use comity_core::sharing::recall::{Answer, AnswerStatement, sign_answer};
+use comity_core::signatures::checkpoint::{Checkpoint, SignedCheckpoint};
 use comity_core::subjects::subject::SourceRecord;
 use comity_core::{MemberId, Role};
 use comity_identity::SigningKeyFile;
@@ -39,7 +39,7 @@ impl Caller<'_> {
     fn empty_head(&self, member: &str) -> Vec<u8> {
         let domain = format!("{}.comity.example", member.to_lowercase());
         let origin = log_origin(&domain.parse().unwrap(), 1);
-        let root = comity_core::merkle::root_of([]);
+        let root = comity_core::signatures::merkle::root_of([]);
         let mut note = SignedCheckpoint::unsigned(Checkpoint { origin, size: 0, root });
         note.sign(&self.key_of(member, "node"));
         note.to_bytes()

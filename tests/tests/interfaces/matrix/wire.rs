@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use comity_core::Role;
 use comity_core::audit::access::Outcome;
-use comity_core::dsse::Envelope;
+use comity_core::signatures::dsse::Envelope;
 use comity_demo::federation::Federation;
 use comity_proto::v1;
 use comity_tests::federation::{certificate, dial};

@@ -5,10 +5,10 @@ use std::time::Duration;
 
 use comity_consensus::cosign::Heads;
 use comity_core::canonical::Hex32;
-use comity_core::checkpoint::SignedCheckpoint;
 use comity_core::list::export::annulling_leaves;
 use comity_core::list::{EntryId, ListState, Publication};
 use comity_core::messages::reason::Reason;
+use comity_core::signatures::checkpoint::SignedCheckpoint;
 
 use crate::agreed_list::AgreedList;
 use crate::boxed::boxed;

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use comity_core::approvals::approval::ApprovalId;
-use comity_core::dsse::EnvelopeSignature;
+use comity_core::signatures::dsse::EnvelopeSignature;
 use comity_proto::v1;
 
 use crate::answer::approval::{Approval, ApprovalFilter};

@@ -3,7 +3,7 @@
 use comity_client::answer::{Approval, ApprovalState};
 use comity_core::approvals::approval::ApprovalId;
 use comity_core::approvals::outcome::Outcome;
-use comity_core::dsse::EnvelopeSignature;
+use comity_core::signatures::dsse::EnvelopeSignature;
 
 use super::{batch_decision, endings};
 use crate::page::Done;

@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 
 use crate::audit::access::origin::parse_log_origin;
 use crate::audit::access::quorum::witnesses_needed;
-use crate::checkpoint::{InvalidCheckpoint, SignedCheckpoint};
-use crate::dsse::PublicKey;
 use crate::members::genesis::{Genesis, RosterMember};
 use crate::members::member::MemberId;
 use crate::members::spiffe::TrustDomain;
+use crate::signatures::checkpoint::{InvalidCheckpoint, SignedCheckpoint};
+use crate::signatures::dsse::PublicKey;
 
 /// The parts of a party's roster row that are needed to check its log and its cosignatures.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -181,7 +181,7 @@ mod tests {
     use super::*;
     use crate::audit::access::log_origin;
     use crate::canonical::Hex32;
-    use crate::checkpoint::Checkpoint;
+    use crate::signatures::checkpoint::Checkpoint;
     use crate::testing::Federation;
     use crate::timestamp::Timestamp;
 

@@ -2,9 +2,9 @@
 //! (c2sp.org/tlog-witness). It never sees the leaves.
 
 use crate::canonical::Hex32;
-use crate::checkpoint::Checkpoint;
 use crate::members::spiffe::TrustDomain;
-use crate::merkle;
+use crate::signatures::checkpoint::Checkpoint;
+use crate::signatures::merkle;
 
 use super::origin::parse_log_origin;
 pub use super::quorum::{answers_needed, witnesses_needed};

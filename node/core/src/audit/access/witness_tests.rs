@@ -2,7 +2,7 @@ use proptest::prelude::*;
 
 use super::*;
 use crate::audit::access::{AccessRecord, DeclaredLoss, LostRange, log_origin};
-use crate::merkle::MerkleLog;
+use crate::signatures::merkle::MerkleLog;
 use crate::timestamp::Timestamp;
 
 fn domain() -> TrustDomain {

@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use crate::dsse::KeyId;
 use crate::list::apply::Step;
 use crate::list::command::{EnrollPerson, RequireSignatures, RevokeKeys, RevokePerson, RotateKeys};
 use crate::list::publication::{Authority, Consent, PublishedEvent, PublishedMember};
@@ -11,6 +10,7 @@ use crate::list::refusal::Refusal;
 use crate::list::state::ListState;
 use crate::members::member::MemberId;
 use crate::members::roster::{MemberState, Person, PersonName};
+use crate::signatures::dsse::KeyId;
 
 impl ListState {
     fn standing_of(&self, member: MemberId) -> Result<&MemberState, Refusal> {

@@ -1,12 +1,12 @@
 //! Checks whether a motion can be carried out: when it is tabled, and again when it is adopted.
 
-use crate::dsse::{KeyId, PublicKey};
 use crate::list::command::{ERASURE_OF_TEXTS, Motion, RULE_WITH_DAYS_OFF, ReplacedKeys};
 use crate::list::refusal::Refusal;
 use crate::list::state::{ListState, Matter};
 use crate::members::genesis::{Genesis, RosterMember};
 use crate::members::member::MemberId;
 use crate::members::roster::{MAX_INCARNATION, MemberState, MemberStatus};
+use crate::signatures::dsse::{KeyId, PublicKey};
 
 impl ListState {
     /// Checks whether a motion can be carried out now.

@@ -16,13 +16,13 @@
 
 use std::sync::Arc;
 
-use crate::dsse::KeyId;
 use crate::list::apply::Step;
 use crate::list::command::ReplaceNode;
 use crate::list::publication::{Authority, Consent, PublishedEvent, PublishedMember};
 use crate::list::refusal::Refusal;
 use crate::list::state::ListState;
 use crate::members::roster::MAX_INCARNATION;
+use crate::signatures::dsse::KeyId;
 
 impl ListState {
     pub(super) fn replace_node(&mut self, replace: &ReplaceNode, step: &mut Step<'_>) -> Result<(), Refusal> {

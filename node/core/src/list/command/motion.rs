@@ -4,12 +4,12 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use crate::dsse::PublicKey;
 use crate::list::entry_id::EntryId;
 use crate::members::genesis::RosterMember;
 use crate::members::member::MemberId;
 use crate::members::rule::{BallotKind, Rule};
 use crate::records::record::RecordId;
+use crate::signatures::dsse::PublicKey;
 
 /// What the members vote on.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -4,12 +4,12 @@ use std::io::BufReader;
 use std::sync::LazyLock;
 
 use crate::canonical::Hex32;
-use crate::checkpoint::Checkpoint;
 use crate::list::export::repeated_ids::in_memory;
 use crate::list::export::{ExportedState, Known, ListExport, ReplayedList, StateUse, UnprovenExport, UnprovenState};
 use crate::list::{ListState, Motion, Refusal, SEGMENT_COMMANDS};
 use crate::members::member::MemberId;
-use crate::merkle::{leaf_hash, root_of};
+use crate::signatures::checkpoint::Checkpoint;
+use crate::signatures::merkle::{leaf_hash, root_of};
 use crate::testing::{Depth, Federation, History, member};
 use crate::timestamp::Timestamp;
 

@@ -1,12 +1,12 @@
 use super::*;
-use crate::checkpoint::Checkpoint;
 use crate::list::export::repeated_ids::in_memory;
 use crate::list::export::{ExportedPublication, ExportedText, Known, ListExport, PublishedStatus, VerifiedList};
 use crate::list::{Ground, Motion};
 use crate::members::contact::Contact;
 use crate::members::member::MemberId;
 use crate::members::rule::Rules;
-use crate::merkle;
+use crate::signatures::checkpoint::Checkpoint;
+use crate::signatures::merkle;
 use crate::testing::{Depth, Federation, History, Say, Snapshot, measure, member, proposal_id, statement_text};
 
 /// Five members that have agreed on two entries.

@@ -10,13 +10,13 @@ use serde_json::Value;
 
 use super::*;
 use crate::canonical::Hex32;
-use crate::dsse::PublicKey;
 use crate::list::{
     Choice, Command, Ground, Motion, Publication, PublishedEvent, ReplaceNode, ReplacedKeys, Submission,
 };
 use crate::members::contact::Contact;
 use crate::members::member::MemberId;
 use crate::members::rule::{BallotKind, Rule, Rules};
+use crate::signatures::dsse::PublicKey;
 use crate::testing::{
     Depth, Federation, History, MemberKeys, Say, command_id, measure, member, proposal_id, roster_member, tries,
 };

@@ -9,7 +9,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::canonical::Hex32;
-use crate::dsse::Envelope;
 use crate::list::export::known::{Known, Older};
 use crate::list::export::known_signers::{KnownAs, KnownSigners, SignedPart};
 use crate::list::export::list_digest::ListDigest;
@@ -17,7 +16,8 @@ use crate::list::export::public_roster::PublicRoster;
 use crate::list::export::unproven::UnprovenExport;
 use crate::list::{Authority, EntryId, ListState, Publication, PublishedEvent};
 use crate::members::member::MemberId;
-use crate::merkle::Frontier;
+use crate::signatures::dsse::Envelope;
+use crate::signatures::merkle::Frontier;
 
 /// Follows the publications of a file.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -8,7 +8,6 @@ use std::collections::BTreeSet;
 use ed25519_dalek::SigningKey;
 use proptest::prelude::*;
 
-use crate::dsse::PublicKey;
 use crate::list::export::repeated_ids::in_memory;
 use crate::list::export::{
     Known, KnownAs, KnownSigners, ListDigest, ListExport, Memory, ReplayedList, SignedPart, UnprovenExport,
@@ -16,6 +15,7 @@ use crate::list::export::{
 };
 use crate::list::{Choice, Motion, ReplacedKeys, Submission};
 use crate::members::member::MemberId;
+use crate::signatures::dsse::PublicKey;
 use crate::testing::{Depth, Federation, History, MemberKeys, Say, command_id, member, members, roster_member, tries};
 
 fn founded(count: usize, rules_version: u32) -> History {

@@ -4,7 +4,7 @@ use std::fmt;
 use std::str::FromStr;
 
 use crate::canonical::Hex32;
-use crate::checkpoint::Checkpoint;
+use crate::signatures::checkpoint::Checkpoint;
 
 /// The size and the root of the public log, or the number of commands and the digest of a cosigned state. Written
 /// `SIZE:ROOT`.

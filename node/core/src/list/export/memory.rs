@@ -8,7 +8,7 @@ use std::sync::Arc;
 use crate::canonical::Hex32;
 use crate::list::EntryId;
 use crate::list::export::list_digest::ListDigest;
-use crate::merkle::root_of;
+use crate::signatures::merkle::root_of;
 
 /// The history that a reader has verified.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

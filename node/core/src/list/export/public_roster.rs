@@ -3,13 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::audit::access::{LogParty, LogRoster};
-use crate::dsse::PublicKey;
 use crate::list::{PublishedEvent, PublishedMember};
 use crate::members::contact::Contact;
 use crate::members::genesis::Genesis;
 use crate::members::member::MemberId;
 use crate::members::roster::{MemberStatus, Voter, Voters};
 use crate::members::rule::{BallotKind, Rule};
+use crate::signatures::dsse::PublicKey;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct PublicRoster {

@@ -20,7 +20,7 @@ use crate::members::genesis::Genesis;
 use crate::members::member::MemberId;
 use crate::members::roster::Voters;
 use crate::members::rule::Rule;
-use crate::merkle::Frontier;
+use crate::signatures::merkle::Frontier;
 
 /// The publications so far.
 pub(super) struct Publications {

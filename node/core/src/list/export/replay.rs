@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use crate::canonical::Hex32;
-use crate::checkpoint::SignedCheckpoint;
 use crate::list::export::cosignatures::{agreed, check_root, read_note};
 use crate::list::export::cosigned_state;
 use crate::list::export::format::ExportedState;
@@ -15,7 +14,8 @@ use crate::list::{CommandLog, ListState, Refusal, SEGMENT_COMMANDS, check_accept
 use crate::members::genesis::Genesis;
 use crate::members::member::MemberId;
 use crate::members::roster::Voters;
-use crate::merkle;
+use crate::signatures::checkpoint::SignedCheckpoint;
+use crate::signatures::merkle;
 
 /// The commands so far.
 pub(super) struct Replay<'a> {

@@ -9,7 +9,6 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use crate::canonical::Hex32;
-use crate::checkpoint::{Checkpoint, InvalidCheckpoint, SignedCheckpoint};
 use crate::list::export::authority::Proof;
 use crate::list::export::cosignatures::cosigners_of;
 use crate::list::export::entries::PublicList;
@@ -20,7 +19,8 @@ use crate::members::genesis::Genesis;
 use crate::members::member::MemberId;
 use crate::members::roster::kept::RosterPublications;
 use crate::members::roster::{InvalidKeptRoster, KeptRoster, Voters};
-use crate::merkle::Frontier;
+use crate::signatures::checkpoint::{Checkpoint, InvalidCheckpoint, SignedCheckpoint};
+use crate::signatures::merkle::Frontier;
 
 /// Verifies a roster, one publication at a time.
 #[derive(Debug)]

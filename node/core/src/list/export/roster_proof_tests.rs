@@ -1,7 +1,7 @@
 use super::*;
-use crate::dsse::PublicKey;
 use crate::list::Motion;
 use crate::members::roster::{MemberStatus, roster_leaves};
+use crate::signatures::dsse::PublicKey;
 use crate::testing::{Depth, Federation, History, MemberKeys, Say, member, members, roster_member};
 
 /// What a member's node sends.

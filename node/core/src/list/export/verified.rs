@@ -5,8 +5,6 @@ use std::collections::BTreeMap;
 use crate::Timestamp;
 use crate::audit::access::LogRoster;
 use crate::canonical::Hex32;
-use crate::checkpoint::SignedCheckpoint;
-use crate::dsse::PublicKey;
 use crate::list::ListState;
 use crate::list::export::entries::PublicList;
 use crate::list::export::known::Older;
@@ -18,7 +16,9 @@ use crate::list::export::public_roster::{KeyStanding, PublicRoster};
 use crate::members::contact::Contact;
 use crate::members::member::MemberId;
 use crate::members::roster::MemberStatus;
-use crate::merkle::{Frontier, MerkleLog};
+use crate::signatures::checkpoint::SignedCheckpoint;
+use crate::signatures::dsse::PublicKey;
+use crate::signatures::merkle::{Frontier, MerkleLog};
 
 /// A cosignature that is further ahead of the reader's clock says nothing of the list's age.
 const CLOCK_AHEAD_MAX_S: i64 = 3_600;

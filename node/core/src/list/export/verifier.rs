@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use crate::checkpoint::{Checkpoint, SignedCheckpoint};
 use crate::list::ListState;
 use crate::list::export::cosignatures::{cosigners_of, read_note};
 use crate::list::export::format::ListExport;
@@ -17,7 +16,8 @@ use crate::list::export::unproven::UnprovenExport;
 use crate::list::export::verified::{CosignedState, ReplayedList, VerifiedList};
 use crate::members::genesis::Genesis;
 use crate::members::member::MemberId;
-use crate::merkle::Frontier;
+use crate::signatures::checkpoint::{Checkpoint, SignedCheckpoint};
+use crate::signatures::merkle::Frontier;
 
 pub(super) struct Verifier<'a> {
     genesis: &'a Genesis,

@@ -3,10 +3,10 @@
 use proptest::prelude::*;
 
 use crate::canonical::Hex32;
-use crate::dsse::Envelope;
 use crate::list::{AttestTime, BallotId, Choice, Command, CommandId, EntryId, Ground, Motion, Submission};
 use crate::members::member::MemberId;
 use crate::members::rule::{BallotKind, Rule};
+use crate::signatures::dsse::Envelope;
 use crate::testing::{
     Federation, MemberKeys, Say, ballot_id, command_id, measure, member, proposal_id, public_text, roster_member,
     statement_text,

@@ -210,7 +210,7 @@ fn a_member_with_a_new_node_key_counts_as_heard_after_a_day() {
     history.live(&[fr(), de(), ca()], "2026-11-26T17:00:00Z");
     assert!(silence(&history, ballot).unheard.iter().eq([&au()]), "what a revoked key signed counts no more");
     let new = MemberKeys::of(50);
-    let rotate = Say::Rotate(None, Some(crate::dsse::PublicKey(new.node.verifying_key())));
+    let rotate = Say::Rotate(None, Some(crate::signatures::dsse::PublicKey(new.node.verifying_key())));
     let command = rotate.command(history.federation.genesis.federation(), crate::testing::command_id(1), au());
     let mut envelope = command.sign(&history.federation.keys(au()).decision);
     envelope.add_signature(&new.node);

@@ -2,8 +2,8 @@
 
 use super::{ca, de, four, fr};
 use crate::canonical::Hex32;
-use crate::dsse::Envelope;
 use crate::list::{Choice, Command, PublicText, Refusal, Submission, Vote, check_accepted};
+use crate::signatures::dsse::Envelope;
 use crate::testing::{Federation, MemberKeys, ballot_id, command_id, member, proposal_id, public_text};
 
 fn bare(envelope: Envelope) -> Submission {

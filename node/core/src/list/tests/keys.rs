@@ -3,8 +3,8 @@
 use ed25519_dalek::SigningKey;
 
 use super::{ca, de, four, fr};
-use crate::dsse::PublicKey;
 use crate::list::{Choice, Command, Refusal, Submission};
+use crate::signatures::dsse::PublicKey;
 use crate::testing::{History, MemberKeys, Say, Snapshot, command_id, measure, public_text, statement_text};
 
 fn public(key: &SigningKey) -> PublicKey {
@@ -202,7 +202,8 @@ fn a_deciding_command_needs_two_different_people() {
         assert_eq!(twice, needs(1), "two keys of one person are one person");
         expect_signature(&mut history, command, &[&one, &two]);
         expect_signature(&mut history, command, &[&ours, &one, &person(8)]);
-        let mut bent = crate::dsse::Envelope::from_bytes(&signed(command, &[&ours, &one, &two]).envelope).unwrap();
+        let mut bent =
+            crate::signatures::dsse::Envelope::from_bytes(&signed(command, &[&ours, &one, &two]).envelope).unwrap();
         bent.signatures[2].sig[9] ^= 1;
         let public_text = signed(command, &[&ours]).public_text;
         let refusal = history.refuse(&Submission { envelope: bent.to_bytes(), public_text });
@@ -277,7 +278,7 @@ fn publications_show_the_members_signature_and_never_its_peoples() {
         let export = history.export(depth, &voters);
         crate::list::export::ListExport::verify(&export.to_bytes(), &history.federation.genesis).unwrap();
         for envelope in export.publications.iter().flat_map(|p| &p.evidence) {
-            assert_eq!(crate::dsse::Envelope::from_bytes(envelope.as_bytes()).unwrap().signatures.len(), 1);
+            assert_eq!(crate::signatures::dsse::Envelope::from_bytes(envelope.as_bytes()).unwrap().signatures.len(), 1);
         }
     }
 }
@@ -316,7 +317,7 @@ fn a_wrong_signature_of_either_key_is_refused() {
         checked.verify_with(history.state.roster().keyring()).err()
     };
     for place in [0, 1] {
-        let mut envelope = crate::dsse::Envelope::from_bytes(&valid.envelope).unwrap();
+        let mut envelope = crate::signatures::dsse::Envelope::from_bytes(&valid.envelope).unwrap();
         envelope.signatures[place].sig[0] ^= 1;
         let problem = format!("bad signature by key {}", envelope.signatures[place].keyid);
         let wrong = Submission { envelope: envelope.to_bytes(), public_text: None };

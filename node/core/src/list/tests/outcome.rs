@@ -2,7 +2,7 @@
 
 use super::{au, ca, de, four, fr};
 use crate::list::{Authority, BallotState, Choice, Event, Publication, Rejection, check_accepted};
-use crate::merkle;
+use crate::signatures::merkle;
 use crate::testing::{Federation, History, Snapshot, member};
 use crate::timestamp::Timestamp;
 

@@ -183,7 +183,7 @@ fn a_command_id_is_accepted_once() {
     let command = history.federation.vote_command(de(), ballot, Choice::Yes, None, 1);
     let payload = format!("{} ", String::from_utf8(command.to_payload()).unwrap()).into_bytes();
     let key = &history.federation.keys(de()).decision;
-    let envelope = crate::dsse::Envelope::sign(command.payload_type(), payload, key).to_bytes();
+    let envelope = crate::signatures::dsse::Envelope::sign(command.payload_type(), payload, key).to_bytes();
     assert_eq!(history.refuse(&crate::list::Submission { envelope, public_text: None }), spent);
     // The same envelope again gives the first answer, even if it would be refused now.
     history.vote_all(&[fr(), ca()], ballot, Choice::Yes);
@@ -248,7 +248,7 @@ fn every_refusal_has_a_reason_of_its_own() {
     let hash = crate::canonical::Hex32([1; 32]);
     let (id, text) = (command_id(1), String::new);
     let entry = || -> EntryId { "CW-2026-0001".parse().unwrap() };
-    let key = crate::dsse::KeyId::of(&history_key());
+    let key = crate::signatures::dsse::KeyId::of(&history_key());
     let all = [
         Refusal::Envelope(text()),
         Refusal::UnknownType(text()),
@@ -312,7 +312,7 @@ fn the_proposals_text_never_enters_the_log() {
     let ballot = history.state.ballot_of(proposal_id(fr(), 1)).unwrap().id;
     history.vote(fr(), ballot, Choice::Yes);
     for accepted in &history.accepted {
-        let envelope = crate::dsse::Envelope::from_bytes(&accepted.envelope).unwrap();
+        let envelope = crate::signatures::dsse::Envelope::from_bytes(&accepted.envelope).unwrap();
         assert!(!String::from_utf8(envelope.payload).unwrap().contains("DOE"));
     }
     assert!(!String::from_utf8_lossy(history.state.publication(0).unwrap()).contains("DOE"));

@@ -248,7 +248,7 @@ fn lost_keys_are_replaced_by_ballot() {
     let mut history = four();
     let person = MemberKeys::of(60).decision;
     let serial = history.serial();
-    let command = Say::Enroll("desk-1", crate::dsse::PublicKey(person.verifying_key())).command(
+    let command = Say::Enroll("desk-1", crate::signatures::dsse::PublicKey(person.verifying_key())).command(
         history.federation.genesis.federation(),
         crate::testing::command_id(serial),
         de(),

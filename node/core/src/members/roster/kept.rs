@@ -14,7 +14,7 @@ use crate::members::genesis::Genesis;
 use crate::members::member::MemberId;
 use crate::members::rule::Rules;
 use crate::members::spiffe::TrustDomain;
-use crate::merkle::Frontier;
+use crate::signatures::merkle::Frontier;
 
 /// A roster, and the size of the command log that it was computed from. It only says which nodes to reach and to accept. Earlier votes and
 /// the list itself are proven by the commands alone.

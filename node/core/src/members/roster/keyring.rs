@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use crate::dsse::{KeyId, PublicKey};
 use crate::members::genesis::RosterMember;
 use crate::members::member::MemberId;
+use crate::signatures::dsse::{KeyId, PublicKey};
 
 /// A key and its owner.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]

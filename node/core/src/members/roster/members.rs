@@ -8,11 +8,11 @@ use serde::{Deserialize, Serialize};
 use super::keyring::{KeyUse, Keyring};
 use super::node_id::node_id;
 use super::people::{Person, PersonName};
-use crate::dsse::PublicKey;
 use crate::members::genesis::{Genesis, RosterMember};
 use crate::members::member::MemberId;
 use crate::members::rule::Rules;
 use crate::members::spiffe::TrustDomain;
+use crate::signatures::dsse::PublicKey;
 use crate::timestamp::Timestamp;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]

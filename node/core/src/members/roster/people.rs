@@ -5,8 +5,8 @@ use std::str::FromStr;
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use crate::dsse::PublicKey;
 use crate::members::spiffe::Role;
+use crate::signatures::dsse::PublicKey;
 
 /// The pseudonym of one of a member's people, such as `desk-7`. It is the last part of the SPIFFE id.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -4,9 +4,9 @@
 use ed25519_dalek::VerifyingKey;
 
 use crate::canonical::{self, Hex32};
-use crate::dsse::Envelope;
-use crate::merkle;
 use crate::sharing::view::page::{PAGE_TYPE, PageItem, PageStatement, RefusedPage, SealedItem};
+use crate::signatures::dsse::Envelope;
+use crate::signatures::merkle;
 
 /// A stored item with its proof.
 #[derive(Debug, Clone, PartialEq, Eq)]

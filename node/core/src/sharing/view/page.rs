@@ -7,14 +7,14 @@ use ed25519_dalek::{SigningKey, VerifyingKey};
 use serde::{Deserialize, Serialize};
 
 use crate::canonical::{self, Hex32, InvalidJson};
-use crate::dsse::{Envelope, InvalidEnvelope};
 use crate::members::member::MemberId;
-use crate::merkle::{self, MerkleLog};
 use crate::records::document::Document;
 use crate::records::record::RecordId;
 use crate::sharing::view::documents::{
     DiscoverView, ItemDocument, LinksView, ReadSourcesView, ReadView, ViewName, commitment,
 };
+use crate::signatures::dsse::{Envelope, InvalidEnvelope};
+use crate::signatures::merkle::{self, MerkleLog};
 use crate::timestamp::Timestamp;
 
 /// What the receiver must do with a record.

@@ -1,7 +1,7 @@
 //! The limits of the format, and why a bundle proves nothing.
 
 use crate::canonical::Hex32;
-use crate::checkpoint::InvalidCheckpoint;
+use crate::signatures::checkpoint::InvalidCheckpoint;
 
 /// The format that this software writes and reads. It is the first line.
 pub const FORMAT: &str = "comity/access-bundle/v1";

@@ -2,7 +2,7 @@
 
 use crate::audit::access::bundle::format::{FORMAT, InvalidBundle, NOTE_MAX_BYTES, OLDER_MAX, SIZE_MAX};
 use crate::canonical::Hex32;
-use crate::checkpoint::SignedCheckpoint;
+use crate::signatures::checkpoint::SignedCheckpoint;
 use crate::timestamp::Timestamp;
 
 /// Which leaves a bundle has.

@@ -53,7 +53,7 @@ fn blocks(log: &AccessLogOf, header: &Header, numbers: &[u64]) -> Vec<(usize, us
         at += block.len();
         at += 32
             * match header.shape {
-                Shape::Selected => crate::merkle::inclusion_path_len(*number, size),
+                Shape::Selected => crate::signatures::merkle::inclusion_path_len(*number, size),
                 Shape::Range if number + 1 == run_end(*number, header.end) => hashes_after_run(number + 1, size).len(),
                 Shape::Range => 0,
             };

@@ -3,8 +3,8 @@ use proptest::prelude::*;
 use super::*;
 use crate::audit::access::LogRoster;
 use crate::canonical::Hex32;
-use crate::checkpoint::SignedCheckpoint;
-use crate::merkle;
+use crate::signatures::checkpoint::SignedCheckpoint;
+use crate::signatures::merkle;
 use crate::testing::{AccessLogOf, Federation, member, tries};
 
 fn sample(leaves: u64) -> (Federation, AccessLogOf) {

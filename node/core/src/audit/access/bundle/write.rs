@@ -4,7 +4,7 @@ use crate::audit::access::AccessLeaf;
 use crate::audit::access::bundle::format::RUN_LEAVES;
 use crate::audit::access::bundle::header::{Header, Shape};
 use crate::canonical::Hex32;
-use crate::merkle::{MerkleLog, Subtree};
+use crate::signatures::merkle::{MerkleLog, Subtree};
 
 /// The subtrees whose hashes come before the first leaf: those to the left of a range. None for selected leaves.
 pub fn hashes_before(shape: Shape, first: u64) -> Vec<Subtree> {

@@ -149,7 +149,7 @@ impl Envelope {
     pub fn published_as(&self, leaf_hash: canonical::Hex32) -> Option<Self> {
         let whole = std::iter::once(self.clone());
         let mut forms = whole.chain(self.signatures.iter().map(|signature| self.reduced_to(signature.keyid)));
-        forms.find(|form| crate::merkle::leaf_hash(&form.to_bytes()) == leaf_hash)
+        forms.find(|form| crate::signatures::merkle::leaf_hash(&form.to_bytes()) == leaf_hash)
     }
 
     /// The only accepted text.
