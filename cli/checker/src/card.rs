@@ -2,7 +2,7 @@
 
 use std::fmt::Display;
 
-use comity_core::shown_text::one_line;
+use comity_core::text::shown_text::one_line;
 use comity_verdict::{Advice, Caveat, ChangeRow, Field, Refusal, Tone};
 use serde::Serialize;
 

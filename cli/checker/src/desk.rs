@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use comity_core::Timestamp;
-use comity_core::shown_text::one_line;
+use comity_core::text::shown_text::one_line;
 use comity_import::text::Encoding;
 use comity_names::DEFAULT_MIN_SCORE;
 use comity_publish::Proven;

@@ -132,5 +132,5 @@ pub(crate) fn is_within(path: &str, prefix: &str) -> bool {
 
 /// A text in UTF-8 or UTF-16.
 pub(crate) fn unicode(bytes: Vec<u8>) -> String {
-    String::from_utf8_lossy(&comity_core::unicode::in_utf_8(bytes)).into_owned()
+    String::from_utf8_lossy(&comity_core::text::unicode::in_utf_8(bytes)).into_owned()
 }

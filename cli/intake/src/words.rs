@@ -1,6 +1,6 @@
 //! Findings in English.
 
-use comity_core::shown_text::clean;
+use comity_core::text::shown_text::clean;
 
 use crate::report::{Finding, Problem, Warning};
 

@@ -5,8 +5,8 @@
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 use comfy_table::{Attribute, Cell, ColumnConstraint, ContentArrangement, Table, Width, presets};
-use comity_core::shown_text::is_hidden;
-pub use comity_core::shown_text::{clean, one_line};
+use comity_core::text::shown_text::is_hidden;
+pub use comity_core::text::shown_text::{clean, one_line};
 
 /// The formatting that the output supports.
 #[derive(Debug, Clone, Copy)]

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 use std::io::{self, Write as _};
 
 use comity_core::Timestamp;
-use comity_core::csv::{guarded, row};
 use comity_core::subjects::subject::{CountryCode, NameKind};
+use comity_core::text::csv::{guarded, row};
 
 use crate::edition::Edition;
 use crate::ftm::{day, second};

@@ -2,11 +2,11 @@
 
 use std::io::{self, Write};
 
-use comity_core::csv::{guarded, row};
 use comity_core::list::entry_graph::{EndStatus, Relation};
 use comity_core::official::ftm::{self, Entity};
 use comity_core::records::document::DocumentVersion;
 use comity_core::subjects::subject::Link;
+use comity_core::text::csv::{guarded, row};
 
 use crate::lines::with_spaces;
 use crate::link_history::{Links, Target};

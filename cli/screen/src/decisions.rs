@@ -12,7 +12,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use comity_core::canonical::{self, Hex32};
-use comity_core::unicode::in_utf_8;
+use comity_core::text::unicode::in_utf_8;
 use comity_system::file::{self, ORDINARY};
 
 use crate::alert::Alert;

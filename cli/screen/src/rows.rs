@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::csv;
-use comity_core::shown_text::one_line;
+use comity_core::text::csv;
+use comity_core::text::shown_text::one_line;
 
 use crate::answer::{Answer, ListHit};
 use crate::decision::Decision;

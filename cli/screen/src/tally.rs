@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 
 use comity_core::counted;
-use comity_core::shown_text::one_line;
+use comity_core::text::shown_text::one_line;
 use comity_names::Verdict;
 use serde::Serialize;
 

@@ -4,8 +4,9 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use comity_core::Timestamp;
 use comity_core::subjects::subject::{NameQuality, SubjectKind};
-use comity_core::{Timestamp, csv};
+use comity_core::text::csv;
 use comity_import::spreadsheet::ColumnMap;
 use comity_import::{Grid, Hints, Progress};
 use comity_names::{Customer, DEFAULT_MIN_SCORE, Verdict, WordCounts};

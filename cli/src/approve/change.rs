@@ -7,7 +7,7 @@ use comity_core::approvals::approval::{Change, Details, RecordDetails};
 use comity_core::edtf::DateRange;
 use comity_core::list::consolidated_text::Amendment;
 use comity_core::sharing::release_preview::ReleasePreview;
-use comity_core::word_runs::differing_places;
+use comity_core::text::word_runs::differing_places;
 use comity_offline::member_codes;
 use comity_offline::page::{Page, Style};
 use serde_json::{Value, json};

@@ -121,7 +121,7 @@ pub(super) fn bytes(drafts: &[Draft], name: &str, format: FileFormat) -> Result<
             let header = columns.into_iter().map(|(heading, _)| heading).collect();
             let line = |cells: Vec<String>| {
                 let cells: Vec<String> = cells.iter().map(|cell| guarded(cell)).collect();
-                comity_core::csv::row(cells.iter().map(String::as_str), ',') + "\r\n"
+                comity_core::text::csv::row(cells.iter().map(String::as_str), ',') + "\r\n"
             };
             // Excel reads a file as UTF-8 only if it begins with a byte order mark.
             let lines = std::iter::once(header).chain(rows).map(line);

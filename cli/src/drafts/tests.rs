@@ -86,7 +86,7 @@ impl Sheet {
 
     /// With semicolons, and CRLF in cells.
     fn text(&self) -> String {
-        let line = |row: &Vec<String>| comity_core::csv::row(row.iter().map(String::as_str), ';') + "\n";
+        let line = |row: &Vec<String>| comity_core::text::csv::row(row.iter().map(String::as_str), ';') + "\n";
         self.0.iter().map(line).collect::<String>().replace('\n', "\r\n")
     }
 
@@ -120,8 +120,9 @@ fn an_export_has_the_highest_marking_and_no_formula_and_comes_back_unchanged() {
 fn rows_may_end_with_a_carriage_return_alone_whatever_ends_the_lines_of_cells() {
     let drafts = [draft(1), draft(2)];
     for in_cells in ["\n", "\r\n", "\r"] {
-        let line =
-            |row: &Vec<String>| comity_core::csv::row(row.iter().map(String::as_str), ',').replace('\n', in_cells);
+        let line = |row: &Vec<String>| {
+            comity_core::text::csv::row(row.iter().map(String::as_str), ',').replace('\n', in_cells)
+        };
         let text: String = Sheet::of(&drafts).0.iter().map(|row| line(row) + "\r").collect();
         let rows = import(text.as_bytes(), &drafts).unwrap();
         assert_eq!(results(&rows), [RowResult::Unchanged; 2], "{in_cells:?}: {rows:?}");

@@ -8,7 +8,7 @@ use comity_core::records::proposal::{
 use comity_core::subjects::subject::{
     Identifier, Link, Name, NameKind, NameQuality, SourceRecord, Subject, SubjectKind, gender_code,
 };
-use comity_core::word_runs::WordRuns;
+use comity_core::text::word_runs::WordRuns;
 
 use crate::gist;
 use crate::language::{Language, plain};

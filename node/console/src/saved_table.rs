@@ -1,6 +1,6 @@
 //! Writes a table as a CSV file. Cells that look like formulas stay text, and letters of all scripts are kept.
 
-use comity_core::csv::{guarded, row};
+use comity_core::text::csv::{guarded, row};
 
 use crate::escape::marked;
 use crate::fields::address;

@@ -7,7 +7,7 @@ use comity_core::edtf::DateRange;
 use comity_core::list::Motion;
 use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::SourceRecord;
-use comity_core::word_runs::between_spaces;
+use comity_core::text::word_runs::between_spaces;
 
 use crate::case::{self, Case, source_record, subject_facts};
 use crate::language::{Language, plain};

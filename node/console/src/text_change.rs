@@ -5,7 +5,7 @@ use std::collections::HashSet;
 
 use comity_core::list::consolidated_text::Amendment;
 use comity_core::records::proposal::PublicPart;
-use comity_core::sentences::sentences;
+use comity_core::text::sentences::sentences;
 
 use crate::case::{self, Case};
 use crate::language::Language;

@@ -9,7 +9,6 @@ pub mod audit;
 pub mod canonical;
 pub mod code;
 mod count;
-pub mod csv;
 mod digest;
 pub mod edtf;
 pub mod fault;
@@ -19,20 +18,16 @@ pub mod members;
 pub mod messages;
 pub mod official;
 pub mod personal_data;
-mod phrases;
 pub mod quarter;
 pub mod records;
-pub mod sentences;
 pub mod sharing;
-pub mod shown_text;
 pub mod signatures;
 pub mod subjects;
 #[cfg(any(test, feature = "testing"))]
 pub mod testing;
+pub mod text;
 pub mod timestamp;
-pub mod unicode;
 pub mod violation;
-pub mod word_runs;
 pub mod words;
 
 #[cfg(test)]

@@ -1,13 +1,13 @@
 //! `index.html` for reading and printing, and `exhibits.csv` for spreadsheets.
 
 use askama::Template;
-use comity_core::csv::{guarded, row};
 use comity_core::list::consolidated_text::MergedDetail;
 use comity_core::list::entry_graph::Tie;
 use comity_core::list::export::ListDigest;
 use comity_core::list::{AttachedMeasure, Publication};
 use comity_core::members::genesis::Genesis;
 use comity_core::records::document::IntendedUse;
+use comity_core::text::csv::{guarded, row};
 
 use crate::contents::{Cover, EntryFacts};
 use crate::decisions;

@@ -7,7 +7,8 @@ const UTF_8_MARK: &[u8] = "\u{feff}".as_bytes();
 /// makes no copy, because the text may be a private key.
 pub(crate) fn make_plain(bytes: &mut Vec<u8>) {
     let is_plain = |byte: &u8| byte.is_ascii() && *byte != 0;
-    let is_marked = comity_core::unicode::has_mark(bytes) || bytes.windows(UTF_8_MARK.len()).any(|it| it == UTF_8_MARK);
+    let is_marked =
+        comity_core::text::unicode::has_mark(bytes) || bytes.windows(UTF_8_MARK.len()).any(|it| it == UTF_8_MARK);
     let begins = |line: &[u8]| line.iter().filter(|byte| is_plain(byte)).take(BEGIN.len()).eq(BEGIN);
     if is_marked && bytes.split(|byte| *byte == b'\n').any(begins) {
         bytes.retain(is_plain);

@@ -10,7 +10,7 @@ mod windows;
 use std::io::{self, Read as _};
 use std::path::Path;
 
-use comity_core::unicode::in_utf_8;
+use comity_core::text::unicode::in_utf_8;
 
 #[cfg(unix)]
 pub use self::unix::*;

@@ -2,7 +2,7 @@
 
 use std::io::{self, BufRead, BufReader, Read};
 
-use comity_core::unicode::in_utf_8;
+use comity_core::text::unicode::in_utf_8;
 use flate2::bufread::MultiGzDecoder;
 
 const BUFFER_BYTES: usize = 64 * 1024;

@@ -67,7 +67,7 @@ proptest! {
     ) {
         let bytes = [&mark[..], &text[..]].concat();
         let expected = encoding_rs::UTF_8.decode(&bytes).0.into_owned();
-        prop_assert_eq!(comity_core::unicode::in_utf_8(bytes), expected.into_bytes());
+        prop_assert_eq!(comity_core::text::unicode::in_utf_8(bytes), expected.into_bytes());
     }
 
     #[test]

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::shown_text::one_line;
+use comity_core::text::shown_text::one_line;
 use comity_import::{Grid, GridRow, letters};
 use serde_json::Value;
 

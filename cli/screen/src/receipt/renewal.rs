@@ -6,8 +6,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::shown_text::one_line;
-use comity_core::{Timestamp, csv};
+use comity_core::Timestamp;
+use comity_core::text::csv;
+use comity_core::text::shown_text::one_line;
 use comity_names::Verdict;
 use serde::Serialize;
 

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use comity_core::word_runs::differing_places;
+use comity_core::text::word_runs::differing_places;
 
 /// A piece of a text, marked or not.
 #[derive(Debug, Clone, PartialEq, Eq)]

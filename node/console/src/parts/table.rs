@@ -1,7 +1,7 @@
 //! Tables, lists of facts, and their cells.
 
 use comity_core::records::marking::Tier;
-use comity_core::word_runs::WordRuns;
+use comity_core::text::word_runs::WordRuns;
 use jiff::Timestamp;
 use jiff::civil::Date;
 use serde_json::Value;

@@ -14,8 +14,8 @@ pub use self::preview::{Preview, RulePreview};
 pub use self::rules::{Concern, Exclude, Include};
 use crate::canonical;
 use crate::official::same_subject::{Group, Groups, Profile};
-use crate::phrases::Phrase;
 use crate::subjects::subject::{Programme, Subject, check_prose, check_text};
+use crate::text::phrases::Phrase;
 use crate::violation::{FieldProblem, Violations};
 
 /// A subject is in scope if one of its records is included and none is excluded.

@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 use crate::records::proposal::Proposal;
-use crate::word_runs::{Division, Word, WordRuns, between_spaces};
+use crate::text::word_runs::{Division, Word, WordRuns, between_spaces};
 
 /// With this many equal words, it is hardly a coincidence.
 const RUN: usize = 8;

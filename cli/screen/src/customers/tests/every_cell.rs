@@ -101,7 +101,7 @@ proptest! {
             let rows = Vec::from_iter(rows.iter().map(|row| Vec::from_iter(row.iter().map(ToString::to_string))));
             comity_publish::text_workbook(vec![("All", vec![("Export", 20); headers.len() + 1], &rows)]).unwrap()
         } else {
-            let lines = rows.iter().map(|row| comity_core::csv::row(row.iter().copied(), ',') + "\n");
+            let lines = rows.iter().map(|row| comity_core::text::csv::row(row.iter().copied(), ',') + "\n");
             String::from_iter(lines).into_bytes()
         };
         prop_assert!(due.is_subset(&records(answers(&bytes, &[]))), "{rows:?}");
@@ -126,7 +126,7 @@ proptest! {
             map.extend([("Wer", "name"), ("Wann", "birth_date"), ("Was", "kind")]);
         }
         let (header, row): (Vec<&str>, Vec<&str>) = order.iter().filter_map(|at| columns.get(*at).copied()).unzip();
-        let file = [header, row].map(|line| comity_core::csv::row(line, ',') + "\n").concat();
+        let file = [header, row].map(|line| comity_core::text::csv::row(line, ',') + "\n").concat();
         prop_assert!(due.is_subset(&records(answers(file.as_bytes(), &map))), "{file}");
     }
 }

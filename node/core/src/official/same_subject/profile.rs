@@ -9,9 +9,9 @@ use crate::list::{EntryId, Measure};
 use crate::official::designation::Designation;
 use crate::official::same_subject::evidence::{UniqueNumber, is_craft};
 use crate::official::same_subject::name::ComparedName;
-use crate::phrases::{Phrase, SearchableTexts};
 use crate::records::proposal::PublicPart;
 use crate::subjects::subject::{CountryCode, Programme, Slug, SourceRecord, Subject, SubjectKind};
+use crate::text::phrases::{Phrase, SearchableTexts};
 use crate::timestamp::Timestamp;
 
 /// Clones share their data, so the same records can be grouped several times.

@@ -5,8 +5,8 @@ use std::collections::{HashMap, HashSet};
 use super::rules::{Concern, Exclude};
 use crate::edtf::{DateRange, PartialDate};
 use crate::official::same_subject::{Group, Groups};
-use crate::phrases::Phrase;
 use crate::subjects::subject::{Programme, SourceRecord};
+use crate::text::phrases::Phrase;
 
 /// Made in one pass over the records. Only a rule by text needs another pass.
 pub(super) struct Index<'a> {

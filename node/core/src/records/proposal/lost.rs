@@ -6,8 +6,8 @@ use serde_json::Value;
 
 use crate::list::entry_graph::EntryGraph;
 use crate::records::proposal::PublicPart;
-use crate::sentences::sentences;
 use crate::subjects::subject::{Link, Subject};
+use crate::text::sentences::sentences;
 
 /// How many parts are named.
 const PARTS_MAX: usize = 100;
