@@ -1,12 +1,12 @@
 //! Formats records, public parts and subjects as readable pages.
 
 use comity_client::answer::{Released, ViewDocument};
-use comity_core::edtf::PartialDate;
 use comity_core::list::consolidated_text::ConsolidatedText;
 use comity_core::official::designation::Designation;
 use comity_core::records::document::{Attribution, Collected, CustodyEvent, Document, Purpose, ReadBody, SourcesBody};
 use comity_core::records::marking::Marking;
 use comity_core::records::proposal::{IncidentMention, Proposal, PublicPart, Source, SubjectEvent};
+use comity_core::values::edtf::PartialDate;
 use comity_offline::page::Page;
 use comity_offline::subject_page::whole_subject;
 pub(crate) use comity_offline::subject_page::{side_by_side, subject};

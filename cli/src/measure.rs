@@ -6,9 +6,9 @@ mod many;
 
 use clap::{ArgGroup, Subcommand};
 use comity_client::answer;
-use comity_core::edtf::PartialDate;
 use comity_core::list::{Command, EntryId, Measure, MeasureId};
 use comity_core::subjects::subject::Slug;
+use comity_core::values::edtf::PartialDate;
 use comity_offline::failure::Failure;
 use comity_offline::page::table;
 use serde::Serialize;

@@ -77,7 +77,7 @@ fn in_words(preview: &PolicyPreview) -> String {
 
 #[cfg(test)]
 mod tests {
-    use comity_core::canonical::Hex32;
+    use comity_core::values::canonical::Hex32;
     use comity_offline::page::Style;
 
     use super::*;

@@ -1,6 +1,6 @@
 //! Parses, converts and formats instants.
 
-use comity_core::quarter::{Quarter, days_of};
+use comity_core::values::quarter::{Quarter, days_of};
 use comity_import::text::plain_digits;
 use comity_import::typed_date;
 pub(crate) use comity_offline::local_time::{day_of, local_core, local_instant};

@@ -4,8 +4,8 @@ use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use comity_core::canonical;
 use comity_core::list::export::{ListExport, VerifiedList};
+use comity_core::values::canonical;
 use comity_demo::federation::Federation;
 use comity_testkit::wait_until;
 

@@ -2,12 +2,12 @@
 
 use std::time::Duration;
 
-use comity_core::canonical::Hex32;
 use comity_core::list::{
     AttestTime, BallotId, Choice, Command, CommandId, EnrollPerson, ListState, Motion, PublicText, RequireSignatures,
     Table, Vote,
 };
 use comity_core::signatures::dsse::PublicKey;
+use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, RecordId, RecordKind, Role, Timestamp};
 use comity_demo::federation::{Federation, Host};
 use comity_identity::{SigningKeyError, SigningKeyFile};

@@ -74,7 +74,8 @@ impl History {
 }
 
 fn backdate(federation: &mut Federation, created: Timestamp) -> Result<(), Problem> {
-    let bytes = comity_core::canonical::to_vec(&GenesisDocument { created, ..federation.genesis.document().clone() });
+    let bytes =
+        comity_core::values::canonical::to_vec(&GenesisDocument { created, ..federation.genesis.document().clone() });
     federation.genesis = Genesis::from_bytes(&bytes)?;
     for folder in federation.hosts.iter().map(|host| &host.folder).chain([&federation.folder]) {
         fs::write(folder.join("genesis.json"), &bytes)?;

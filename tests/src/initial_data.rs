@@ -1,8 +1,8 @@
 //! Writes records and policies directly into a member's store while its node is stopped. Otherwise two people would have to approve
 //! thousands of actions.
 
-use comity_core::canonical::Hex32;
 use comity_core::records::document::Document;
+use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, RecordId, RecordKind, SpiffeId, Tier, Timestamp, VersionId};
 use comity_demo::federation::Federation;
 use comity_store::policies::NewPolicy;

@@ -4,10 +4,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::canonical::{self, Hex32};
 use comity_core::list::EntryId;
 use comity_core::list::export::{ListDigest, Memory};
 use comity_core::members::genesis::Genesis;
+use comity_core::values::canonical::{self, Hex32};
 use serde::{Deserialize, Serialize};
 
 pub(crate) const FORMAT: &str = "comity-list-memory/1";

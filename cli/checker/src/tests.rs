@@ -3,10 +3,11 @@
 use std::fs;
 use std::sync::Arc;
 
+use comity_core::Timestamp;
 use comity_core::list::export::{ListDigest, StartingPoint};
 use comity_core::members::genesis::Genesis;
 use comity_core::testing::{Depth, Federation, History, member};
-use comity_core::{Timestamp, canonical};
+use comity_core::values::canonical;
 use comity_publish::{How, Pages, Proven, publish};
 use tempfile::TempDir;
 

@@ -180,7 +180,7 @@ impl Federation {
             rules: plan.rules,
             members: roster,
         };
-        let bytes = comity_core::canonical::to_vec(&document);
+        let bytes = comity_core::values::canonical::to_vec(&document);
         let genesis = Genesis::from_bytes(&bytes)?;
         write(&folder.join("genesis.json"), &bytes)?;
         for host in &hosts {

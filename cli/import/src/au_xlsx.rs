@@ -15,9 +15,9 @@ use std::borrow::Cow;
 use std::collections::{HashMap, HashSet};
 use std::path::Path;
 
-use comity_core::edtf::{DateRange, PartialDate};
 use comity_core::official::designation::{Designation, NO_SANCTION};
 use comity_core::subjects::subject::{Identifier, Name, NameKind, NameQuality, Programme, Slug, Subject, SubjectKind};
+use comity_core::values::edtf::{DateRange, PartialDate};
 
 use self::columns::Columns;
 use self::shared_number::Alone;

@@ -6,9 +6,9 @@
 mod aliases;
 mod id;
 
-use comity_core::edtf::{DateRange, PartialDate};
 use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::{Craft, Identifier, Name, NameKind, NameQuality, Programme, Subject, SubjectKind};
+use comity_core::values::edtf::{DateRange, PartialDate};
 
 use crate::dates;
 use crate::element::Element;

@@ -8,9 +8,9 @@ mod details;
 mod names;
 mod tables;
 
-use comity_core::edtf::{DateRange, PartialDate};
 use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::{Subject, SubjectKind};
+use comity_core::values::edtf::{DateRange, PartialDate};
 use jiff::civil::Date;
 
 use self::tables::Tables;

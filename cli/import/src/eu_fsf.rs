@@ -6,9 +6,9 @@
 
 mod details;
 
-use comity_core::edtf::PartialDate;
 use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::{Name, NameKind, NameQuality, Programme, Subject, SubjectKind};
+use comity_core::values::edtf::PartialDate;
 
 use crate::element::{Element, stated};
 use crate::error::ImportError;

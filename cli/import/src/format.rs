@@ -6,9 +6,9 @@ use std::path::{Path, PathBuf};
 use std::str::FromStr;
 
 use comity_core::MemberId;
-use comity_core::edtf::PartialDate;
 use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::Slug;
+use comity_core::values::edtf::PartialDate;
 use comity_system::fs;
 
 use crate::error::ImportError;

@@ -8,9 +8,9 @@ mod numbers;
 mod pays;
 mod references;
 
-use comity_core::edtf::{DateRange, PartialDate};
 use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::{Address, Contact, Name, NameKind, NameQuality, Subject, SubjectKind};
+use comity_core::values::edtf::{DateRange, PartialDate};
 
 use crate::element::Element;
 use crate::error::ImportError;

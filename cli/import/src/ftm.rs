@@ -6,10 +6,10 @@
 mod index;
 mod referents;
 
-use comity_core::edtf::{DateRange, PartialDate};
 use comity_core::official::designation::Designation;
 use comity_core::official::ftm::{self, Described, Entity, Sanction};
 use comity_core::subjects::subject::{Programme, Slug, Subject};
+use comity_core::values::edtf::{DateRange, PartialDate};
 use jiff::civil::Date;
 
 use self::index::Index;

@@ -11,7 +11,7 @@ mod streamed_table;
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use comity_core::edtf::DateRange;
+use comity_core::values::edtf::DateRange;
 
 pub use self::converted::{is_converted, is_formula_error, looks_like_date};
 pub use self::part::GridRow;

@@ -7,9 +7,9 @@ mod names;
 mod references;
 mod words;
 
-use comity_core::edtf::PartialDate;
 use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::{Link, SourceRecord, Subject, SubjectKind};
+use comity_core::values::edtf::PartialDate;
 
 use self::references::{PARTS, References};
 use self::words::number;

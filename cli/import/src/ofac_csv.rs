@@ -7,9 +7,9 @@ mod files;
 pub mod sample;
 mod table;
 
-use comity_core::edtf::PartialDate;
 use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::{Address, Craft, NameKind, NameQuality, Slug, SourceRecord, SubjectKind};
+use comity_core::values::edtf::PartialDate;
 
 use self::files::Files;
 pub(crate) use self::files::files_at;

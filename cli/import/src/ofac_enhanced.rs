@@ -3,9 +3,9 @@
 
 use std::collections::HashSet;
 
-use comity_core::edtf::PartialDate;
 use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::{Address, Link, Name, NameKind, NameQuality, SourceRecord, SubjectKind};
+use comity_core::values::edtf::PartialDate;
 
 use crate::dates;
 use crate::element::Element;
@@ -233,7 +233,7 @@ fn feature(profile: &mut Profile, feature: &Element) {
 }
 
 /// The date between its earliest beginning and its latest end.
-fn period(value: &Element) -> Option<comity_core::edtf::DateRange> {
+fn period(value: &Element) -> Option<comity_core::values::edtf::DateRange> {
     let from = value.child_text("fromDateBegin").and_then(day)?;
     let to = value.child_text("toDateEnd").and_then(day)?;
     ofac::period(from, to, value.child_text("isApproximate") == Some("true"))

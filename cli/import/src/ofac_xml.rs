@@ -1,8 +1,8 @@
 //! OFAC's lists in the standard XML: `SDN.XML`, `CONSOLIDATED.XML`. The namespace has changed over the years, the elements have not.
 
-use comity_core::edtf::PartialDate;
 use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::{Address, Craft, NameKind, NameQuality, SubjectKind};
+use comity_core::values::edtf::PartialDate;
 
 use crate::element::Element;
 use crate::error::ImportError;

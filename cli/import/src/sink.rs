@@ -6,10 +6,10 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::fmt;
 use std::path::Path;
 
-use comity_core::canonical;
-use comity_core::edtf::PartialDate;
 use comity_core::official::designation::{self, Designation};
 use comity_core::subjects::subject::{Slug, Subject};
+use comity_core::values::canonical;
+use comity_core::values::edtf::PartialDate;
 
 use crate::error::ImportError;
 use crate::tidy::{add_noted_numbers, mark_false_papers, mark_shared_codes, once, prose, tidy};

@@ -3,8 +3,8 @@
 use std::cell::RefCell;
 use std::path::{Path, PathBuf};
 
-use comity_core::edtf::PartialDate;
 use comity_core::subjects::subject::{Slug, SourceRecord};
+use comity_core::values::edtf::PartialDate;
 use comity_system::gzip::is_gzip;
 
 use crate::error::{FormatName, ImportError};

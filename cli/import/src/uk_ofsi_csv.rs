@@ -11,11 +11,11 @@ mod remarks;
 
 use std::collections::HashSet;
 
-use comity_core::edtf::{DateRange, PartialDate};
 use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::{
     Address, Name, NameKind, NameQuality, Programme, SourceRecord, Subject, SubjectKind,
 };
+use comity_core::values::edtf::{DateRange, PartialDate};
 
 use self::cells::{places, values};
 use crate::dates::DayOrder;

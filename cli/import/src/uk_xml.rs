@@ -6,7 +6,7 @@
 mod record;
 mod rows;
 
-use comity_core::edtf::PartialDate;
+use comity_core::values::edtf::PartialDate;
 
 use self::record::put;
 use crate::error::ImportError;

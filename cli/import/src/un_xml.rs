@@ -3,11 +3,11 @@
 //! Names are tokens in order, not surnames and given names. An empty element means "unknown". Older files have several
 //! names in one alias.
 
-use comity_core::edtf::{DateRange, PartialDate};
 use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::{
     Address, Identifier, Name, NameKind, NameQuality, Programme, Subject, SubjectKind,
 };
+use comity_core::values::edtf::{DateRange, PartialDate};
 
 use crate::element::Element;
 use crate::error::ImportError;

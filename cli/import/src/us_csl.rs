@@ -9,9 +9,9 @@ mod row;
 
 use std::path::{Path, PathBuf};
 
-use comity_core::edtf::PartialDate;
 use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::SourceRecord;
+use comity_core::values::edtf::PartialDate;
 use jiff::civil::Date;
 
 use self::row::Entry;

@@ -20,7 +20,7 @@ mod xlsx;
 use std::io::{self, Seek as _};
 use std::path::{Path, PathBuf};
 
-use comity_core::edtf::PartialDate;
+use comity_core::values::edtf::PartialDate;
 use comity_system::fs::temporary_file;
 
 pub(crate) use self::cells::Cell;

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 use std::io::{BufRead as _, BufReader, Read as _, Write as _};
 use std::path::Path;
 
-use comity_core::canonical::Hex32;
 use comity_core::records::bag::PayloadFile;
+use comity_core::values::canonical::Hex32;
 use comity_system::file::folder_of;
 use comity_system::fs::symlink_metadata;
 use comity_system::parallel::map_in_parallel;

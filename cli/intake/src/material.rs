@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use comity_core::canonical::Hex32;
 use comity_core::records::bag::PayloadFile;
+use comity_core::values::canonical::Hex32;
 
 use crate::bag::DECLARATION;
 use crate::delivery::Delivery;

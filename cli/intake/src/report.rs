@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::canonical::Hex32;
 use comity_core::records::bag::{PayloadFile, payload_sha256};
+use comity_core::values::canonical::Hex32;
 use comity_core::words;
 use serde::Serialize;
 

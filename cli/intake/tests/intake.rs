@@ -225,7 +225,7 @@ fn a_file_that_changes_while_it_is_read_leaves_no_bag() {
 
 #[test]
 fn material_that_changes_after_it_was_found_is_not_enclosed() {
-    let (home, hash) = (delivery(&["sub/a", "sub/b"]), comity_core::canonical::Hex32(sha256(b"sub/b")));
+    let (home, hash) = (delivery(&["sub/a", "sub/b"]), comity_core::values::canonical::Hex32(sha256(b"sub/b")));
     let found = &Material::find(&home.path().join("in"), [(hash, Some(5))].into()).unwrap().material[&hash];
     let bag = comity_intake::NewBag::create(&home.path().join("bag")).unwrap();
     assert_eq!(found.copy(&bag, "first").unwrap()[0].sha256, hash);

@@ -6,8 +6,8 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use clap::Subcommand;
-use comity_core::canonical::Hex32;
 use comity_core::counted;
+use comity_core::values::canonical::Hex32;
 use comity_intake::{Delivery, Finding, Format, Problem, Report, Warning};
 use comity_verdict::ensure_intact;
 use serde::Serialize;

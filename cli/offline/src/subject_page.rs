@@ -2,11 +2,11 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
-use comity_core::edtf::DateRange;
 use comity_core::list::ShownMeasure;
 use comity_core::list::consolidated_text::ConsolidatedText;
 use comity_core::list::entry_graph::{End, EndStatus, Relation, Tie};
 use comity_core::subjects::subject::{Address, Link, NameKind, NameQuality, Slug, Subject};
+use comity_core::values::edtf::DateRange;
 
 use crate::page::{Page, Style, table};
 

@@ -43,7 +43,7 @@ impl Others {
 
 #[cfg(test)]
 mod tests {
-    use comity_core::canonical::Hex32;
+    use comity_core::values::canonical::Hex32;
     use serde_json::json;
 
     use super::*;

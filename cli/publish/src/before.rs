@@ -4,7 +4,7 @@ use std::fs;
 use std::io;
 use std::path::Path;
 
-use comity_core::canonical::{self, Hex32};
+use comity_core::values::canonical::{self, Hex32};
 use comity_system::parallel::map_in_parallel;
 
 use crate::error::{PublishError, at};

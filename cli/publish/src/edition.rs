@@ -2,12 +2,12 @@
 
 use std::borrow::Cow;
 
-use comity_core::edtf::PartialDate;
 use comity_core::list::consolidated_text::ConsolidatedText;
 use comity_core::list::export::PublicList;
 use comity_core::list::{EntryId, Measure, MeasureStanding};
 use comity_core::records::proposal::PublicPart;
 use comity_core::subjects::subject::Identifier;
+use comity_core::values::edtf::PartialDate;
 use comity_core::{MemberId, Timestamp};
 
 /// A member, its measure, and the date on which the member ended it.

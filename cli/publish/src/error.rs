@@ -5,8 +5,8 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
-use comity_core::canonical::{Hex32, InvalidJson};
 use comity_core::list::EntryId;
+use comity_core::values::canonical::{Hex32, InvalidJson};
 
 use crate::pages::InvalidPages;
 

@@ -5,10 +5,10 @@
 use std::convert::Infallible;
 
 use comity_core::Timestamp;
-use comity_core::canonical::Hex32;
-use comity_core::edtf::PartialDate;
 use comity_core::list::EntryId;
 use comity_core::list::export::PublishedStatus;
+use comity_core::values::canonical::Hex32;
+use comity_core::values::edtf::PartialDate;
 use comity_system::parallel::on_threads;
 use serde::{Deserialize, Serialize};
 

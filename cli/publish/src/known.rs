@@ -6,7 +6,7 @@ use std::io;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 use comity_system::parallel::map_in_parallel;
 use serde::{Deserialize, Serialize};
 

@@ -3,7 +3,6 @@
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
-use comity_core::canonical::Hex32;
 use comity_core::list::consolidated_text::ConsolidatedText;
 use comity_core::list::entry_graph::only_holder;
 use comity_core::list::export::{PublicEntry, PublicList};
@@ -12,6 +11,7 @@ use comity_core::official::ftm;
 use comity_core::records::proposal::PublicPart;
 use comity_core::sha256;
 use comity_core::subjects::subject::{Link, SourceRecord, SubjectKind};
+use comity_core::values::canonical::Hex32;
 
 use crate::edition::Edition;
 

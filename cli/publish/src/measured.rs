@@ -4,7 +4,7 @@ use std::fs::File;
 use std::io::{self, Write};
 use std::path::Path;
 
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 use sha2::{Digest as _, Sha256};
 
 /// How many bytes of a file are hashed, written or compared at a time.

@@ -1,7 +1,7 @@
 //! Finds the new publications in a newer export of the same list, without parsing the old ones again.
 
-use comity_core::canonical::Hex32;
 use comity_core::list::export::{ExportedPublication, ListExport};
+use comity_core::values::canonical::Hex32;
 
 /// The bytes before the first publication.
 const BEGIN: &[u8] = b"\"publications\":[";

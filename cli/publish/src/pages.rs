@@ -6,7 +6,7 @@ use std::fs;
 use std::io;
 use std::path::Path;
 
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 use comity_system::parallel::map_in_parallel;
 
 use crate::edition::Edition;

@@ -4,7 +4,6 @@ use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, OnceLock};
 
-use comity_core::canonical::Hex32;
 use comity_core::list::consolidated_text::{ConsolidatedText, FollowedText};
 use comity_core::list::export::{
     CheckedBefore, Known, ListExport, PublicEntry, PublishedStatus, UnprovenExport, VerifiedList,
@@ -14,6 +13,7 @@ use comity_core::members::contact::Contact;
 use comity_core::members::genesis::Genesis;
 use comity_core::records::proposal::PublicPart;
 use comity_core::signatures::merkle::MerkleLog;
+use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, Timestamp};
 use comity_system::parallel::both;
 

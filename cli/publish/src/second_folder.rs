@@ -5,7 +5,7 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 use comity_system::parallel::map_in_parallel;
 
 use crate::error::PublishError;

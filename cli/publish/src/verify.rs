@@ -7,9 +7,9 @@ use std::io::{self, BufRead as _, BufReader, BufWriter, Read, Seek as _, Write};
 use std::path::Path;
 use std::sync::Arc;
 
-use comity_core::canonical::{self, Hex32, InvalidJson};
 use comity_core::list::export::{Known, UnprovenExport};
 use comity_core::members::genesis::Genesis;
+use comity_core::values::canonical::{self, Hex32, InvalidJson};
 use comity_system::parallel::map_in_parallel;
 use serde::Deserialize;
 

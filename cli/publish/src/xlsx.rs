@@ -206,7 +206,8 @@ fn name(name: &Name) -> [String; 5] {
 
 fn measures(standing: &Standing<'_>) -> Vec<Vec<String>> {
     let row = |(member, measure, ended): &crate::edition::MemberMeasure<'_>| {
-        let date = |date: Option<comity_core::edtf::PartialDate>| date.map(|d| d.to_string()).unwrap_or_default();
+        let date =
+            |date: Option<comity_core::values::edtf::PartialDate>| date.map(|d| d.to_string()).unwrap_or_default();
         named(
             standing,
             [

@@ -3,7 +3,7 @@
 use std::fmt;
 use std::str::FromStr;
 
-use comity_core::canonical::{self, Hex32};
+use comity_core::values::canonical::{self, Hex32};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 /// The largest prime of four hexadecimal digits. Any one wrong digit changes the remainder.

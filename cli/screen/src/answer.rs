@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use comity_core::Timestamp;
-use comity_core::edtf::DateRange;
 use comity_core::subjects::subject::{Slug, Subject};
+use comity_core::values::edtf::DateRange;
 use comity_import::Unread;
 use comity_names::{NotChecked, Reason, Verdict};
 use serde::{Serialize, Serializer};

@@ -11,8 +11,8 @@ use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
 
-use comity_core::canonical::{self, Hex32};
 use comity_core::text::unicode::in_utf_8;
+use comity_core::values::canonical::{self, Hex32};
 use comity_system::file::{self, ORDINARY};
 
 use crate::alert::Alert;

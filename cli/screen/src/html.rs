@@ -5,9 +5,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use askama::Template;
-use comity_core::edtf::DateRange;
 use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::{Identifier, Programme, SubjectKind};
+use comity_core::values::edtf::DateRange;
 use comity_names::ANY_KIND;
 
 use crate::answer::{AlertStatus, Answer, ListHit};

@@ -2,8 +2,8 @@
 
 use std::str::FromStr;
 
-use comity_core::canonical::{self, Hex32};
 use comity_core::subjects::subject::{NOTED_SCHEME, SourceRecord};
+use comity_core::values::canonical::{self, Hex32};
 use comity_names::Customer;
 use hmac::{Hmac, KeyInit as _, Mac as _};
 use serde::Serialize;

@@ -7,10 +7,10 @@ use std::time::SystemTime;
 use std::{fmt, io};
 
 use comity_core::Timestamp;
-use comity_core::canonical::Hex32;
-use comity_core::edtf::PartialDate;
 use comity_core::list::EntryId;
 use comity_core::members::calendar::days_after;
+use comity_core::values::canonical::Hex32;
+use comity_core::values::edtf::PartialDate;
 use comity_import::ImportError;
 use comity_system::fs::{self, File};
 use serde::{Deserialize, Serialize};

@@ -7,13 +7,13 @@ use std::fmt;
 use std::path::PathBuf;
 use std::str::FromStr;
 
-use comity_core::canonical::{self, Hex32};
-use comity_core::edtf::PartialDate;
 use comity_core::list::MeasureStanding;
 use comity_core::list::consolidated_text::ConsolidatedText;
 use comity_core::list::export::{KnownAs, Older, PublicEntry, PublishedStatus, VerifiedList};
 use comity_core::official::designation::{Designation, LostSource};
 use comity_core::subjects::subject::{Slug, SourceRecord, Subject};
+use comity_core::values::canonical::{self, Hex32};
+use comity_core::values::edtf::PartialDate;
 use comity_core::{MemberId, Timestamp};
 use comity_import::text::{Encoding, UnknownEncoding};
 use comity_import::{Format, Hints, ImportError, PossibleCut, Progress, TakenOut, Tally, UnknownFormat};

@@ -3,7 +3,7 @@
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 use comity_core::Timestamp;
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 
 use crate::list_faults::{ListFault, MaxAge};
 use crate::lists::ListInfo;

@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::edtf::{DateRange, PartialDate};
 use comity_core::subjects::subject::{Address, Identifier, Name, NameKind, NameQuality, Slug, Subject, SubjectKind};
+use comity_core::values::edtf::{DateRange, PartialDate};
 use comity_core::{Timestamp, counted};
 use comity_import::spreadsheet::{ColumnField as _, ColumnMap, Field, SpreadsheetError};
 use comity_import::{Hints, ImportError, Progress};

@@ -5,8 +5,8 @@
 use std::fmt;
 use std::str::FromStr;
 
-use comity_core::canonical;
 use comity_core::subjects::subject::SubjectKind;
+use comity_core::values::canonical;
 use comity_names::Customer;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 

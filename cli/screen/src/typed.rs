@@ -1,7 +1,7 @@
 //! A customer's values as people write them, in a file, an option or a request.
 
-use comity_core::edtf::DateRange;
 use comity_core::subjects::subject::{is_filler, is_rounded};
+use comity_core::values::edtf::DateRange;
 use comity_import::text::number_as_issued;
 use comity_import::{DayOrder, Grid, is_formula_error};
 use comity_names::Screener;

@@ -5,9 +5,9 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use comity_core::canonical::Hex32;
-use comity_core::edtf::DateRange;
 use comity_core::subjects::subject::{CountryCode, SubjectKind};
+use comity_core::values::canonical::Hex32;
+use comity_core::values::edtf::DateRange;
 use comity_import::{Grid, spreadsheet};
 use comity_names::{Customer, Screener};
 use comity_system::fs::{self, File};

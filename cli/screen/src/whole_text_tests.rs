@@ -5,7 +5,6 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 use std::fs;
 use std::rc::Rc;
 
-use comity_core::canonical::{self, Hex32};
 use comity_core::list::consolidated_text::{Amendment, ConsolidatedText, Lineage};
 use comity_core::list::entry_graph::EntryGraph;
 use comity_core::list::export::{ListExport, PublishedStatus, VerifiedList};
@@ -13,6 +12,7 @@ use comity_core::list::{EntryId, Ground, ListState, Motion};
 use comity_core::records::proposal::PublicPart;
 use comity_core::subjects::subject::{NameKind, NameQuality, Subject};
 use comity_core::testing::{Depth, Federation, History, is_thorough, member};
+use comity_core::values::canonical::{self, Hex32};
 use comity_core::{MemberId, Timestamp};
 use comity_dossier::{Change, Given, ListHistory};
 use comity_names::{Customer, DEFAULT_MIN_SCORE};

@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use std::convert::Infallible;
 
 use comity_core::Timestamp;
-use comity_core::edtf::DateRange;
 use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::{NameQuality, SubjectKind};
+use comity_core::values::edtf::DateRange;
 use comity_import::{Hints, Progress, read_with};
 use comity_names::{Customer, DEFAULT_MIN_SCORE};
 use comity_screen::{List, ListFile, ListFormat, Screening};

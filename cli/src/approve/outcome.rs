@@ -140,7 +140,7 @@ fn after(id: &ApprovalId, outcome: &Outcome) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
-    use comity_core::code::Code as _;
+    use comity_core::values::code::Code as _;
 
     use super::*;
 

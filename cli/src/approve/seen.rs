@@ -8,9 +8,9 @@ use comity_client::Coded;
 use comity_client::answer::{Approval, BatchItem};
 use comity_console::{Language, Warnings};
 use comity_core::approvals::approval::{ApprovalId, CautionCode, Details};
-use comity_core::canonical::Hex32;
 use comity_core::messages::reason::Reason;
 use comity_core::personal_data::erasure::ErasureResidue;
+use comity_core::values::canonical::Hex32;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 

@@ -47,6 +47,6 @@ impl CursorFile {
     }
 
     pub(super) fn save(&self) -> Result<(), Failure> {
-        save_cursor(&self.path, &comity_core::canonical::to_vec(self))
+        save_cursor(&self.path, &comity_core::values::canonical::to_vec(self))
     }
 }

@@ -4,7 +4,8 @@ use comity_client::Node;
 use comity_client::answer::{DraftWrite, Entry, EntryFilter};
 use comity_core::list::EntryId;
 use comity_core::records::proposal::Proposal;
-use comity_core::{Marking, canonical, sha256};
+use comity_core::values::canonical;
+use comity_core::{Marking, sha256};
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 

@@ -1,7 +1,7 @@
 //! What spreadsheet programs do to the text of a cell, and how to tell that from an edit.
 
-use comity_core::edtf::{DateRange, PartialDate};
 use comity_core::text::csv;
+use comity_core::values::edtf::{DateRange, PartialDate};
 use comity_import::{Grid, is_converted, is_formula_error};
 use comity_publish::CELL_MAX_UNITS;
 

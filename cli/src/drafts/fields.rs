@@ -1,8 +1,8 @@
 //! Converts between the fields of a proposal and the texts of cells.
 
-use comity_core::edtf::DateRange;
 use comity_core::records::proposal::Proposal;
 use comity_core::subjects::subject::{CountryCode, NameKind, SourceRecord};
+use comity_core::values::edtf::DateRange;
 use comity_import::spreadsheet::known;
 use comity_import::{Unclear, looks_like_date};
 use serde::Deserialize as _;

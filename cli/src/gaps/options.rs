@@ -3,10 +3,10 @@
 use clap::Args;
 use comity_client::answer::GapFilter;
 use comity_core::MemberId;
-use comity_core::edtf::PartialDate;
 use comity_core::list::EntryId;
 use comity_core::official::gaps::{GapId, GapKind, GivenParts};
 use comity_core::subjects::subject::Slug;
+use comity_core::values::edtf::PartialDate;
 
 use crate::marking::MarkingOptions;
 use crate::typed;

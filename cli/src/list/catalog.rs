@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use comity_core::canonical;
+use comity_core::values::canonical;
 use comity_offline::failure::Failure;
 use comity_publish::{INDEX, INDEX_MAX_BYTES, Index};
 use comity_system::file::read_bounded;

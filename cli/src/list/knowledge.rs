@@ -4,9 +4,9 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use comity_client::answer::ListStatus;
-use comity_core::canonical;
 use comity_core::list::export::ListDigest;
 use comity_core::list::export::StartingPoint;
+use comity_core::values::canonical;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use serde::Serialize;

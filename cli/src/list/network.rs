@@ -6,10 +6,10 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use clap::Args;
-use comity_core::edtf::DateRange;
 use comity_core::list::EntryId;
 use comity_core::list::entry_graph::{EndStatus, EntryGraph};
 use comity_core::list::export::Known;
+use comity_core::values::edtf::DateRange;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use comity_offline::known_voters::{self, ComparedOption};

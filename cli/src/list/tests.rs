@@ -32,7 +32,7 @@ fn proposal(name: &str) -> Vec<u8> {
 async fn a_list_that_is_older_than_one_verified_before_is_refused_or_named_as_older() {
     let home = tempfile::tempdir().unwrap();
     let mut history = History::new(Federation::ruled(3, "quorum(1/2)"));
-    let genesis = comity_core::canonical::to_vec(history.federation.genesis.document());
+    let genesis = comity_core::values::canonical::to_vec(history.federation.genesis.document());
     fs::write(home.path().join("genesis.json"), genesis).unwrap();
     let entry = history.list_text(member("FR"), proposal("DRAVENNE, Oskar"));
     export(&home, "monday.json", &history);

@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use comity_client::answer::{Gap, GapFilter, Gaps};
 use comity_client::{GapSteps, Node};
-use comity_core::edtf::PartialDate;
 use comity_core::list::EntryId;
 use comity_core::official::gaps::{GapKind, Remedy};
+use comity_core::values::edtf::PartialDate;
 use comity_offline::failure::Failure;
 
 use crate::refusal::CallContext;

@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_client::answer;
 use comity_core::approvals::action::BatchAction;
-use comity_core::edtf::PartialDate;
 use comity_core::list::{Command, EntryId, Measure, MeasureId};
+use comity_core::values::edtf::PartialDate;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 

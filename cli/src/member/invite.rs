@@ -3,9 +3,9 @@
 use std::path::Path;
 
 use comity_client::invitation::{self, InvalidInvitation, Invitation, NoInvitation};
-use comity_core::canonical::Hex32;
 use comity_core::counted;
 use comity_core::list::export::{KnownSigners, ListDigest, ReadError, ReplayedList, UnprovenExport};
+use comity_core::values::canonical::Hex32;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use comity_offline::known_voters::{self, ComparedOption};

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use comity_client::Node;
 use comity_client::answer::{NodeStatus, Roster};
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, sha256};
 use comity_identity::Authority;
 use comity_identity::pki::AUTHORITY_CERTIFICATE_FILE;

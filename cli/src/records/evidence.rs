@@ -8,8 +8,8 @@ use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
 use comity_client::answer::{Record, RecordChange};
-use comity_core::canonical::{Hex32, SafeInt};
 use comity_core::records::document::{CustodyEvent, Document, Evidence, LinkTarget, SourcesBody};
+use comity_core::values::canonical::{Hex32, SafeInt};
 use comity_core::{RecordId, RecordKind, VersionId};
 use comity_offline::failure::Failure;
 

@@ -5,8 +5,6 @@ use std::convert::Infallible;
 use std::str::FromStr;
 
 use clap::{Arg, Command};
-use comity_core::canonical::Hex32;
-use comity_core::edtf::{DateRange, PartialDate};
 use comity_core::list::{CommandId, EntryId, Ground, Measure};
 use comity_core::members::rule::{BallotKind, Rule};
 use comity_core::official::gaps::GapId;
@@ -14,6 +12,8 @@ use comity_core::records::document::Stance;
 use comity_core::records::marking::Compartment;
 use comity_core::signatures::dsse::PublicKey;
 use comity_core::subjects::subject::{CountryCode, InvalidSourceRecord, Slug, SourceRecord};
+use comity_core::values::canonical::Hex32;
+use comity_core::values::edtf::{DateRange, PartialDate};
 use comity_core::{MemberId, RecordId, RecordKind, Role, Tier, Timestamp, VersionId};
 use comity_import::{text, typed_date};
 use jiff::civil::Date;

@@ -3,12 +3,12 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use comity_core::canonical::Hex32;
 use comity_core::list::entry_graph::{EndStatus, EntryGraph};
 use comity_core::list::export::{Known, Older, PublicEntry, PublishedStatus, VerifiedList};
 use comity_core::list::{EntryId, Ground};
 use comity_core::members::genesis::Genesis;
 use comity_core::subjects::subject::state_name;
+use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, Timestamp, counted};
 use comity_dossier::{ChangeRow, Cover, Report, Signed, Verdict};
 use comity_publish::Proven;

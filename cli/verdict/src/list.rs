@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use comity_core::canonical::{self, Hex32};
 use comity_core::list::export::{Known, KnownAs, KnownSigners, ListDigest, UnprovenExport, VerifiedList};
 use comity_core::members::genesis::Genesis;
 use comity_core::subjects::subject::state_name;
+use comity_core::values::canonical::{self, Hex32};
 use comity_core::{MemberId, Timestamp};
 use comity_dossier::{ListReport, Verdict};
 

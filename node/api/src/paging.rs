@@ -4,7 +4,7 @@ use std::future::Future;
 
 use comity_app::AppError;
 use comity_core::FieldProblem;
-use comity_core::canonical;
+use comity_core::values::canonical;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tonic::Status;

@@ -3,8 +3,8 @@
 use std::error::Error as StdError;
 use std::time::{Duration, Instant};
 
-use comity_core::canonical::Hex32;
 use comity_core::messages::reason::Reason;
+use comity_core::values::canonical::Hex32;
 use comity_identity::{ConnectError, MemberConnector, causes, explain_tls_error, refused_certificate, with_causes};
 use comity_proto::v1;
 use comity_proto::v1::line_service_client::LineServiceClient;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use comity_app::{AnsweredBefore, AppError, ApprovalRequest, ApprovalView, AskedSet, Author, CallStart, Node};
 use comity_core::approvals::approval::LeftOut;
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 use comity_core::{FieldProblem, SpiffeId};
 use comity_store::request_id::RequestId;
 use tonic::{Request, Status};

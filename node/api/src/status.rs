@@ -6,10 +6,10 @@
 use std::collections::HashMap;
 
 use comity_app::{AppError, ServingState};
-use comity_core::code::{Code as _, RawCode};
 use comity_core::members::pins::{FINGERPRINT, NotAdmitted, Restriction};
 use comity_core::messages::reason::{APPROVAL_KEY, MAY_HAVE_TAKEN_EFFECT, MAY_HAVE_TAKEN_EFFECT_TEXT, Reason};
-use comity_core::violation::{Explained, MORE_VIOLATIONS, argument_prefix};
+use comity_core::values::code::{Code as _, RawCode};
+use comity_core::values::violation::{Explained, MORE_VIOLATIONS, argument_prefix};
 use comity_core::{FieldViolation, Role, Violations};
 use comity_identity::Peer;
 use tonic::{Code, Status};

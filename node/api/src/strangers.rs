@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use comity_app::Node;
 use comity_core::audit::access::certificate::PRESENTED;
 use comity_core::audit::access::{AccessRecord, AccessedResource, Outcome};
-use comity_core::canonical;
+use comity_core::values::canonical;
 use comity_identity::{Presented, RefusedHandshakes};
 
 use crate::quota::Quota;

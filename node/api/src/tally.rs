@@ -284,7 +284,7 @@ mod tests {
         let id = "spiffe://de.comity.example/node/berlin-1".parse().unwrap();
         let not_after = comity_core::Timestamp::from_micros(0).unwrap();
         let logged = comity_core::audit::access::certificate::LoggedCertificate {
-            key: comity_core::canonical::Hex32([0; 32]),
+            key: comity_core::values::canonical::Hex32([0; 32]),
             serial: String::new(),
             issued: not_after,
         };

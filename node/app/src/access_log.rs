@@ -19,9 +19,9 @@ use std::time::Duration;
 
 use comity_core::audit::access::log_origin;
 use comity_core::audit::access::witness::{incarnation_of, witnesses_needed};
-use comity_core::canonical::Hex32;
 use comity_core::members::roster::Voter;
 use comity_core::signatures::checkpoint::SignedCheckpoint;
+use comity_core::values::canonical::Hex32;
 use comity_core::{KnownSync, MemberId};
 use comity_store::NationalStore;
 use comity_store::access_log::AccessLog as StoredLog;

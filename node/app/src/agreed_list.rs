@@ -22,7 +22,6 @@ use std::collections::BTreeSet;
 
 use comity_consensus::Consensus;
 use comity_consensus::cosign::{Agreed, Cosigner};
-use comity_core::canonical::Hex32;
 use comity_core::list::consolidated_text::{ConsolidatedText, Lineage};
 use comity_core::list::entry_graph::EntryGraph;
 use comity_core::list::{Entry, EntryId, LaterAnnulment};
@@ -30,6 +29,7 @@ use comity_core::members::genesis::Genesis;
 use comity_core::official::same_subject::KnownNames;
 use comity_core::records::proposal::PublicPart;
 use comity_core::subjects::attack::KnownAttacks;
+use comity_core::values::canonical::Hex32;
 use comity_core::{KnownSync, MemberId, Timestamp};
 use comity_names::{Found, NameSearch};
 use comity_store::NationalStore;
@@ -98,7 +98,7 @@ pub struct ListView {
     /// How many publications are agreed.
     pub agreed_publications: u64,
     /// Their root. `None` if nothing is agreed.
-    pub agreed_root: Option<comity_core::canonical::Hex32>,
+    pub agreed_root: Option<comity_core::values::canonical::Hex32>,
     /// Who cosigned the agreed checkpoint.
     pub cosigners: Vec<MemberId>,
     /// The voting members at that checkpoint that did not cosign it.

@@ -1,7 +1,7 @@
 //! New ids, salts and instants: the only place where the use cases read the random source or the clock.
 
-use comity_core::canonical::Hex32;
 use comity_core::list::CommandId;
+use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, RecordId, RecordKind, VersionId};
 
 use crate::error::InternalError;

@@ -36,12 +36,12 @@ use std::sync::atomic::AtomicBool;
 
 use comity_consensus::Consensus;
 use comity_core::RecordId;
-use comity_core::edtf::PartialDate;
 use comity_core::list::EntryId;
 use comity_core::messages::reason::Reason;
 use comity_core::official::designation::{Designation, Unread};
 use comity_core::official::gaps::Gap;
 use comity_core::subjects::subject::{Slug, SourceRecord, Subject};
+use comity_core::values::edtf::PartialDate;
 use comity_core::{FieldProblem, KnownSync, MemberId, SpiffeId, Timestamp, Violations};
 use comity_names::KeptPairs;
 use comity_store::NationalStore;

@@ -9,13 +9,13 @@ mod status;
 use std::cmp::Reverse;
 
 use comity_core::approvals::action::RecordAction;
-use comity_core::canonical::Hex32;
 use comity_core::messages::reason::Reason;
 use comity_core::records::document::{
     Document, Grant, GrantDecision, IntendedUse, Purpose, ReadBody, Request, answer_marking,
 };
 use comity_core::records::marking::Handling;
 use comity_core::sharing::release::Share;
+use comity_core::values::canonical::Hex32;
 use comity_core::{
     FieldProblem, KnownSync, Marking, MemberId, RecordId, RecordKind, SpiffeId, Timestamp, VersionId, Violations,
 };

@@ -5,12 +5,13 @@ mod work;
 
 use std::collections::BTreeMap;
 
+use comity_core::SpiffeId;
 use comity_core::list::{BallotState, CaseId, EntryId, EntryStatus};
 use comity_core::official::gaps::GapId;
 use comity_core::personal_data::holdings::{Ended, Place, Searched, inventory};
 use comity_core::records::document::LinkTarget;
 use comity_core::records::mentioned_ids::mentioned_ids;
-use comity_core::{SpiffeId, canonical};
+use comity_core::values::canonical;
 use comity_names::{Fit, NameSearch};
 
 use self::reading::{AT_ONCE, Candidate, Candidates, Compared, EARLIER_VERSION, PersonalDataHit};

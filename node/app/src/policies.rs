@@ -317,7 +317,7 @@ impl Policies {
         violations.within("document").into_result()?;
         let summary = format!("put the clearances of {} people into force", people.people.len());
         // INVARIANT: what `to_vec` writes is UTF-8.
-        let document = String::from_utf8_lossy(&comity_core::canonical::to_vec(&people)).into_owned();
+        let document = String::from_utf8_lossy(&comity_core::values::canonical::to_vec(&people)).into_owned();
         let replaces = Some(self.or_in_force(replaces, self.members.member()).await?);
         let action = PolicyAction::People { document, replaces };
         self.plan(PlanContext::Request(author), &action).await?;

@@ -16,11 +16,11 @@ pub(crate) mod uses;
 use comity_consensus::Consensus;
 use comity_core::approvals::action::RecallAction;
 use comity_core::approvals::outcome::Outcome;
-use comity_core::canonical::Hex32;
 use comity_core::records::document::{Document, Recall};
 use comity_core::sharing::dossier::Addressee;
 use comity_core::sharing::recall::AnswerStatement;
 use comity_core::signatures::dsse::Envelope;
+use comity_core::values::canonical::Hex32;
 use comity_core::{KnownSync, Marking, RecordId, RecordKind, SpiffeId, Timestamp, VersionId};
 use comity_store::NationalStore;
 use comity_store::recalls::{RecallError, ReceivedRecall, StoredRecall};
@@ -359,7 +359,7 @@ impl Recalls {
 
 /// What a stored answer says. It was verified or signed before it was stored.
 pub(crate) fn answer_statement(envelope: &[u8]) -> Option<AnswerStatement> {
-    comity_core::canonical::from_slice(&Envelope::from_bytes(envelope).ok()?.payload).ok()
+    comity_core::values::canonical::from_slice(&Envelope::from_bytes(envelope).ok()?.payload).ok()
 }
 
 impl From<RecallError> for AppError {

@@ -5,8 +5,8 @@ use std::future::Future;
 use std::str::FromStr;
 use std::time::Duration;
 
-use comity_core::canonical::Hex32;
 use comity_core::messages::reason::Reason;
+use comity_core::values::canonical::Hex32;
 use comity_core::{SpiffeId, Timestamp};
 use comity_store::answered::{AnsweredCall, AnsweredCalls, RequestLock};
 use comity_store::request_id::{RequestId, RequestKind};

@@ -4,8 +4,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::canonical::Hex32;
 use comity_core::list::EntryId;
+use comity_core::values::canonical::Hex32;
 use comity_core::{Marking, RecordId};
 use serde::{Deserialize, Serialize};
 

@@ -429,7 +429,7 @@ fn unsigned(from: MemberId, error: InvalidCheckpoint) -> AppError {
 
 #[cfg(test)]
 mod tests {
-    use comity_core::canonical::Hex32;
+    use comity_core::values::canonical::Hex32;
 
     use super::*;
 

@@ -10,7 +10,6 @@ use std::time::Duration;
 
 use comity_consensus::Consensus;
 use comity_consensus::cosign::Cosigner;
-use comity_core::canonical::Hex32;
 use comity_core::list::EntryId;
 use comity_core::records::clearance::People;
 use comity_core::records::document::Document;
@@ -18,6 +17,7 @@ use comity_core::records::marking::equivalence::Equivalences;
 use comity_core::sharing::release::ReleaseLevel;
 use comity_core::sharing::view::{Change, PageItem, SealedItem, Terms, Views};
 use comity_core::testing::{Federation, member, roster_member};
+use comity_core::values::canonical::Hex32;
 use comity_core::{RecordId, RecordKind, SpiffeId, Tier, VersionId};
 use comity_store::approvals::ApprovalState;
 use comity_store::copies::{ReceivedItem, ReceivedPage};

@@ -8,10 +8,10 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use comity_consensus::{Consensus, WitnessedHead};
 use comity_core::audit::access::witness::{Offered, Opening, Unwitnessed};
-use comity_core::canonical::Hex32;
 use comity_core::members::genesis::Genesis;
 use comity_core::signatures::checkpoint::{InvalidCheckpoint, SignedCheckpoint};
 use comity_core::signatures::merkle;
+use comity_core::values::canonical::Hex32;
 use comity_core::{FieldProblem, KnownSync, MemberId, Timestamp, TrustDomain, Violations};
 use comity_store::NationalStore;
 use comity_store::witness::{Conflict, Witnessed, WitnessedLog};

@@ -7,9 +7,9 @@ use std::path::Path;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use comity_consensus::Consensus;
-use comity_core::canonical;
 use comity_core::list::export::{self, ListExport, ReplayedList, TemporaryFile, UnprovenExport};
 use comity_core::members::genesis::Genesis;
+use comity_core::values::canonical;
 use comity_system::gzip::unpacked;
 use comity_system::known_lists::{compared_file, known_beside};
 use serde::{Deserialize, Serialize};

@@ -69,7 +69,7 @@ pub(crate) fn run(args: Args) -> Result<(), DoctorError> {
     };
     let report = Report::of(findings);
     let text = if args.json {
-        String::from_utf8_lossy(&comity_core::canonical::to_vec(&report)).into_owned()
+        String::from_utf8_lossy(&comity_core::values::canonical::to_vec(&report)).into_owned()
     } else {
         report.to_string()
     };

@@ -369,7 +369,7 @@ fn status(path: &std::path::Path, json: bool) -> Result<(), StartError> {
     };
     let mut out = std::io::stdout();
     if json {
-        print_line(&mut out, &String::from_utf8_lossy(&comity_core::canonical::to_vec(&status)));
+        print_line(&mut out, &String::from_utf8_lossy(&comity_core::values::canonical::to_vec(&status)));
     } else {
         status.lines().iter().for_each(|line| print_line(&mut out, line));
     }

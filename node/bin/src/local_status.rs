@@ -7,9 +7,9 @@ pub(crate) mod serve;
 
 use comity_app::{Node, ServingState};
 use comity_core::Timestamp;
-use comity_core::code::Code as _;
 use comity_core::messages::disk_usage::DiskUsage;
 use comity_core::sha256;
+use comity_core::values::code::Code as _;
 use serde::{Deserialize, Serialize};
 
 use crate::config::Config;
@@ -156,7 +156,7 @@ fn address(config: &Config) -> std::io::Result<std::os::unix::net::SocketAddr> {
     use std::os::linux::net::SocketAddrExt as _;
     use std::os::unix::ffi::OsStrExt as _;
     let folder = std::fs::canonicalize(&config.data_dir)?;
-    let digest = comity_core::canonical::Hex32(sha256(folder.as_os_str().as_bytes()));
+    let digest = comity_core::values::canonical::Hex32(sha256(folder.as_os_str().as_bytes()));
     std::os::unix::net::SocketAddr::from_abstract_name(format!("comity-node/{digest}"))
 }
 
@@ -194,7 +194,7 @@ mod tests {
             text.contains("nobody is answered: the disk is full") && text.ends_with("warning: it expires"),
             "{text}"
         );
-        let written = comity_core::canonical::to_vec(&status);
-        assert_eq!(comity_core::canonical::from_slice::<LocalStatus>(&written).unwrap(), status);
+        let written = comity_core::values::canonical::to_vec(&status);
+        assert_eq!(comity_core::values::canonical::from_slice::<LocalStatus>(&written).unwrap(), status);
     }
 }

@@ -262,7 +262,7 @@ fn own_row(
     };
     let fail = |problem: String| StartError::Joining { setting: "member_file", path: file.clone(), problem };
     let bytes = std::fs::read(file).map_err(|e| fail(e.to_string()))?;
-    let row: RosterMember = comity_core::canonical::from_slice(&bytes).map_err(|e| fail(e.to_string()))?;
+    let row: RosterMember = comity_core::values::canonical::from_slice(&bytes).map_err(|e| fail(e.to_string()))?;
     if row.member == config.member { Ok(row) } else { Err(fail(format!("it is the row of {}", row.member))) }
 }
 

@@ -7,9 +7,10 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use comity_app::{DecisionSigner, Keys, Token};
+use comity_core::KeyId;
 use comity_core::members::genesis::RosterMember;
 use comity_core::signatures::dsse::PublicKey;
-use comity_core::{KeyId, canonical};
+use comity_core::values::canonical;
 use comity_identity::decision_key::DecisionKey;
 use comity_identity::key_file::KeyFileError;
 use comity_identity::token::TokenKey;

@@ -7,10 +7,10 @@ use std::time::Duration;
 
 use comity_app::{Keys, Node};
 use comity_consensus::Consensus;
-use comity_core::canonical;
 use comity_core::members::genesis::RosterMember;
 use comity_core::messages::warning::Warning;
 use comity_core::signatures::dsse::PublicKey;
+use comity_core::values::canonical;
 use comity_core::{KeyId, MemberId};
 use comity_identity::{SigningKeyError, with_causes};
 use comity_system::file;

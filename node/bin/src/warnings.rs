@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use comity_app::{Node, ServingState};
 use comity_client::advice::next_step;
-use comity_core::code::Code as _;
 use comity_core::messages::warning::Warning;
+use comity_core::values::code::Code as _;
 use comity_store::NationalStore;
 use tokio_util::sync::CancellationToken;
 

@@ -73,8 +73,8 @@ impl BallotAction {
 
 #[cfg(test)]
 mod tests {
-    use comity_core::canonical::Hex32;
     use comity_core::list::{CommandId, Vote};
+    use comity_core::values::canonical::Hex32;
 
     use super::*;
 

@@ -138,8 +138,8 @@ fn is_shown(details: &Details, action: &CommandAction, to_sign: &ToSign) -> bool
 
 #[cfg(test)]
 mod tests {
-    use comity_core::canonical::Hex32;
     use comity_core::list::{Choice, CommandId, Vote};
+    use comity_core::values::canonical::Hex32;
 
     use super::*;
 

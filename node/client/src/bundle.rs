@@ -7,7 +7,7 @@ use comity_core::audit::access::bundle::{
     BundleVerifier, HEADER_MAX_BYTES, Header, InvalidBundle, LeafBytes, NOTE_MAX_BYTES, OLDER_MAX, Proven,
 };
 use comity_core::audit::access::{Attested, LogRoster, Unattested};
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 
 use crate::bundle_file;
 

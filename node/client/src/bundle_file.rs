@@ -4,7 +4,7 @@ use std::fs::File;
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 
 /// The bytes of the bundle in a file, whatever its name.
 pub(crate) fn open(path: &Path) -> io::Result<Box<dyn Read>> {

@@ -1,6 +1,6 @@
 //! A message of the node, as a code and as English text.
 
-use comity_core::code::{Code, RawCode};
+use comity_core::values::code::{Code, RawCode};
 use comity_proto::v1;
 use serde::{Serialize, Serializer};
 

@@ -4,10 +4,10 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use comity_core::canonical::Hex32;
 use comity_core::list::export::Known;
 use comity_core::members::genesis::{Genesis, RosterMember};
 use comity_core::messages::rpc::Rpc;
+use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, SpiffeId, Timestamp};
 use comity_identity::tls::TlsSetupError;
 use comity_identity::{

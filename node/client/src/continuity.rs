@@ -133,8 +133,8 @@ fn is_earlier_incarnation(now: &Checkpoint, then: &Checkpoint) -> bool {
 #[cfg(test)]
 mod tests {
     use comity_core::audit::access::LogRoster;
-    use comity_core::canonical::Hex32;
     use comity_core::testing::{AccessLogOf, Federation, member};
+    use comity_core::values::canonical::Hex32;
 
     use super::*;
     use crate::bundle::Checker;

@@ -3,12 +3,12 @@
 use std::time::Duration;
 
 use comity_core::approvals::approval::{ApprovalId, ApprovalKind, Details};
-use comity_core::canonical::Hex32;
 use comity_core::list::EntryId;
 use comity_core::list::export::ListExport;
 use comity_core::messages::reason::Reason;
 use comity_core::records::document::{Document, Evidence, IntendedUse};
 use comity_core::sharing::dossier::{Addressee, DossierChange, Selection};
+use comity_core::values::canonical::Hex32;
 use comity_core::{RecordId, sha256};
 use comity_proto::v1;
 use jiff::Timestamp;

@@ -5,12 +5,12 @@ use std::io::{self, BufRead, BufReader, Seek as _, Write as _};
 use std::path::Path;
 use std::sync::Arc;
 
-use comity_core::canonical::Hex32;
 use comity_core::list::export::{
     InvitationHeader, Inviter, Known, ListExport, ReadError, ReplayedList, UnprovenExport,
 };
 use comity_core::members::genesis::Genesis;
-use comity_core::violation::Violations;
+use comity_core::values::canonical::Hex32;
+use comity_core::values::violation::Violations;
 use comity_proto::v1;
 use comity_proto::v1::invite_response::Part;
 use comity_system::file::folder_of;

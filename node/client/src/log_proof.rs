@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use comity_core::audit::access::{AccessLeaf, AccessRecord, DeclaredLoss, LostRange, parse_log_origin};
-use comity_core::canonical::Hex32;
 use comity_core::signatures::checkpoint::Checkpoint;
 use comity_core::signatures::merkle::Frontier;
+use comity_core::values::canonical::Hex32;
 use ed25519_dalek::VerifyingKey;
 
 /// A record that names an archive has this field. One that declares a loss has the next.

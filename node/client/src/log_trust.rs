@@ -1,8 +1,8 @@
 //! Proves a node's access log or single leaves of it, and finds out how much of it other members have cosigned.
 
 use comity_core::audit::access::{AccessLeaf, Attested};
-use comity_core::canonical::Hex32;
 use comity_core::signatures::checkpoint::InvalidCheckpoint;
+use comity_core::values::canonical::Hex32;
 use comity_proto::v1;
 use tokio::task::JoinSet;
 

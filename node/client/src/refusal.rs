@@ -5,11 +5,11 @@ use std::error::Error as StdError;
 use std::io;
 
 use comity_core::approvals::approval::ApprovalId;
-use comity_core::canonical::Hex32;
-use comity_core::code::{Code as _, RawCode};
 use comity_core::members::pins::FINGERPRINT;
 use comity_core::messages::reason::{APPROVAL_KEY, MAY_HAVE_TAKEN_EFFECT, MAY_HAVE_TAKEN_EFFECT_TEXT, Reason};
-use comity_core::violation;
+use comity_core::values::canonical::Hex32;
+use comity_core::values::code::{Code as _, RawCode};
+use comity_core::values::violation;
 use comity_core::{FieldProblem, FieldViolation, Violations};
 use comity_identity::{
     ConnectError, causes, explain_tls_error, far_certificate_has_expired, own_certificate_was_revoked,

@@ -3,9 +3,9 @@
 
 use std::path::Path;
 
-use comity_core::canonical::{Hex32, InvalidJson};
 use comity_core::list::{Choice, Command, CommandId};
 use comity_core::signatures::dsse::EnvelopeSignature;
+use comity_core::values::canonical::{Hex32, InvalidJson};
 use comity_core::{KeyId, MemberId};
 use comity_identity::SigningKeyError;
 pub use comity_identity::SigningKeyFile;

@@ -1,8 +1,8 @@
 //! Checks what a ballot's id stands for before a person signs. A stolen node must not show one text and have another one decided.
 
-use comity_core::canonical::{self, Hex32, InvalidJson};
 use comity_core::list::{BallotId, Command, Motion, PublicText, Statement, Table};
 use comity_core::records::proposal::PublicPart;
+use comity_core::values::canonical::{self, Hex32, InvalidJson};
 use comity_core::{MemberId, RecordId, Violations, sha256};
 use comity_identity::certificate::fingerprint;
 use comity_proto::v1;

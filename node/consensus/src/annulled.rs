@@ -3,8 +3,8 @@
 use std::io;
 use std::sync::{Mutex, PoisonError};
 
-use comity_core::canonical::Hex32;
 use comity_core::list::{EntryId, PublicText};
+use comity_core::values::canonical::Hex32;
 use tokio::sync::Notify;
 
 use crate::log_store::LogStore;

@@ -5,10 +5,10 @@ use std::io;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, RwLock};
 
 use comity_core::MemberId;
-use comity_core::canonical::Hex32;
 use comity_core::list::{Accepted, Checked, CommandId, ListState, Refusal, UsedId};
 use comity_core::members::genesis::Genesis;
 use comity_core::members::roster::{KeptRoster, Roster, member_of_node};
+use comity_core::values::canonical::Hex32;
 use tokio::sync::{Notify, oneshot, watch};
 
 use crate::annulled::Annulled;

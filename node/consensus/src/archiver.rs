@@ -4,7 +4,7 @@ use std::io;
 use std::time::Duration;
 
 use comity_core::WeakKnownSync;
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 
 use crate::applied::Applied;
 use crate::consensus::Inner;

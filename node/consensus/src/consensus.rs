@@ -10,10 +10,10 @@ use std::collections::{BTreeSet, HashMap};
 use std::io;
 use std::sync::Arc;
 
-use comity_core::canonical::Hex32;
 use comity_core::list::{EntryId, ListState, PublicText};
 use comity_core::members::genesis::Genesis;
 use comity_core::members::roster::{Roster, member_of_node};
+use comity_core::values::canonical::Hex32;
 use comity_core::{KnownSync, MemberId};
 use tokio::sync::{Semaphore, watch};
 use tonic::transport::Channel;

@@ -12,13 +12,13 @@ use std::path::Path;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use comity_core::canonical::Hex32;
 use comity_core::list::ListState;
 use comity_core::list::export::{check_majority, cosigners_of};
 use comity_core::members::genesis::{Genesis, RosterMember};
 use comity_core::members::roster::{Voter, Voters};
 use comity_core::signatures::checkpoint::{Checkpoint, InvalidCheckpoint, SignedCheckpoint};
 use comity_core::signatures::dsse::PublicKey;
+use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, Timestamp};
 use ed25519_dalek::SigningKey;
 use sqlx::pool::PoolConnection;

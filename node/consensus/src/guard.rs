@@ -5,9 +5,9 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::canonical::Hex32;
 use comity_core::list::ListState;
 use comity_core::members::roster::MemberState;
+use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, Role};
 use comity_identity::Peer;
 use openraft::EntryPayload;

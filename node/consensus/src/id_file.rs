@@ -3,8 +3,8 @@
 use std::io;
 use std::path::PathBuf;
 
-use comity_core::canonical::Hex32;
 use comity_core::list::{CommandId, UsedId};
+use comity_core::values::canonical::Hex32;
 use sqlx::sqlite::{SqliteConnectOptions, SqliteConnection, SqliteJournalMode, SqliteSynchronous};
 use sqlx::{ConnectOptions as _, Connection as _};
 

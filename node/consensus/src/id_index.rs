@@ -9,8 +9,8 @@ use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use comity_core::canonical::Hex32;
 use comity_core::list::{CommandId, ListState, SEGMENT_COMMANDS, UsedId};
+use comity_core::values::canonical::Hex32;
 use tokio::sync::Mutex;
 
 use crate::id_file::{Damaged, IdFile};

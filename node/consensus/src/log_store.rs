@@ -33,8 +33,8 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use comity_core::canonical::Hex32;
 use comity_core::list::{PublicText, SEGMENT_COMMANDS, Submission};
+use comity_core::values::canonical::Hex32;
 use openraft::EntryPayload;
 use tokio::sync::{mpsc, oneshot};
 

@@ -6,7 +6,7 @@
 use std::future::Future;
 use std::time::Duration;
 
-use comity_core::fault::{self, Fault};
+use comity_core::values::fault::{self, Fault};
 use futures::Stream;
 use openraft::base::{BoxFuture, BoxStream};
 use openraft::errors::{RPCError, ReplicationClosed, StreamingError, Timeout, Unreachable};

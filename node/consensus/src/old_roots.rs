@@ -2,8 +2,8 @@
 
 use std::io;
 
-use comity_core::canonical::Hex32;
 use comity_core::list::SEGMENT_COMMANDS;
+use comity_core::values::canonical::Hex32;
 
 use crate::applied::Applied;
 use crate::log_store::LogStore;

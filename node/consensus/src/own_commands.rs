@@ -2,8 +2,8 @@
 
 use std::io;
 
-use comity_core::canonical::Hex32;
 use comity_core::list::{Checked, Refusal, SEGMENT_COMMANDS, Submission, check_own};
+use comity_core::values::canonical::Hex32;
 
 use crate::log_store::LogStore;
 use crate::off_thread::off_thread;

@@ -8,9 +8,9 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError, RwLock, RwLockReadGuard};
 use std::time::Duration;
 
 use comity_core::MemberId;
-use comity_core::canonical::Hex32;
 use comity_core::members::genesis::RosterMember;
 use comity_core::members::roster::{MemberStatus, Roster};
+use comity_core::values::canonical::Hex32;
 use comity_identity::{
     ConnectError, ConnectorLimits, Expectation, MemberAnchors, MemberConnector, Proxy, SharedCredentials, SharedTrust,
     TrustStore, causes, explain_tls_error, root_cause,

@@ -8,8 +8,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use comity_core::canonical::Hex32;
 use comity_core::list::{self, Checked, Choice, CommandId, Submission};
+use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, Timestamp};
 use comity_proto::v1;
 use openraft::EntryPayload;

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 use tokio::sync::watch;
 
 /// A proposal without a result is forgotten after this time, so that the command can be proposed again. The time that

@@ -8,8 +8,8 @@ use std::io;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use comity_core::canonical::Hex32;
 use comity_core::list::{ListState, Refusal};
+use comity_core::values::canonical::Hex32;
 use comity_core::{KnownSync, MemberId};
 use comity_proto::v1;
 use tokio::sync::watch;

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use comity_core::canonical::Hex32;
 use comity_core::list::Refusal;
+use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, Role};
 use tonic::{Code, Status};
 use tonic_types::{ErrorDetails, StatusExt as _};

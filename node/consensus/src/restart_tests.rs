@@ -2,9 +2,9 @@ use std::path::PathBuf;
 use std::sync::LazyLock;
 
 use comity_core::Timestamp;
-use comity_core::canonical::Hex32;
 use comity_core::list::{Accepted, Refusal, Submission};
 use comity_core::testing::{Federation, History, command_id, member};
+use comity_core::values::canonical::Hex32;
 use openraft::storage::RaftStateMachine as _;
 
 use super::*;

@@ -2,10 +2,10 @@
 
 use std::io;
 
-use comity_core::canonical::Hex32;
 use comity_core::list::SEGMENT_COMMANDS;
 use comity_core::signatures::dsse::Envelope;
 use comity_core::signatures::merkle;
+use comity_core::values::canonical::Hex32;
 
 /// The envelopes of a segment. One that exists has the root that it was made with.
 #[derive(Debug)]

@@ -6,8 +6,8 @@ use std::collections::VecDeque;
 use std::io;
 use std::time::Duration;
 
-use comity_core::canonical::Hex32;
 use comity_core::list::SEGMENT_COMMANDS;
+use comity_core::values::canonical::Hex32;
 use comity_proto::v1;
 use tonic_types::StatusExt as _;
 

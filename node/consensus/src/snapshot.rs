@@ -4,8 +4,8 @@
 use std::io;
 use std::sync::Arc;
 
-use comity_core::canonical::Hex32;
 use comity_core::list::ListState;
+use comity_core::values::canonical::Hex32;
 use openraft::storage::RaftSnapshotBuilder;
 
 use crate::staged::Staged;

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use comity_core::canonical::Hex32;
 use comity_core::list::{Accepted, Checked, Event, ListState, Refusal};
+use comity_core::values::canonical::Hex32;
 
 /// A list that continues the applied one, replayed from fetched commands.
 #[derive(Debug, Clone)]

@@ -3,8 +3,8 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
-use comity_core::canonical::Hex32;
 use comity_core::sha256;
+use comity_core::values::canonical::Hex32;
 
 use crate::packed_file;
 

@@ -3,8 +3,8 @@
 
 use std::io;
 
-use comity_core::canonical::Hex32;
 use comity_core::list::ListState;
+use comity_core::values::canonical::Hex32;
 use futures::{Stream, StreamExt as _};
 use openraft::storage::{ApplyResponder, EntryResponder, RaftStateMachine};
 use openraft::{EntryPayload, OptionalSend};

@@ -8,9 +8,9 @@ use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use comity_core::canonical::Hex32;
 use comity_core::list::ListState;
 use comity_core::sha256;
+use comity_core::values::canonical::Hex32;
 use tokio::sync::{Notify, watch};
 
 use crate::id_index::IdIndex;

@@ -8,9 +8,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use comity_core::WeakKnownSync;
-use comity_core::canonical::Hex32;
 use comity_core::list::PublicText;
 use comity_core::records::proposal::PublicPart;
+use comity_core::values::canonical::Hex32;
 use comity_proto::v1;
 use futures::StreamExt as _;
 

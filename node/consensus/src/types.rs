@@ -4,10 +4,10 @@ use std::fmt;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use comity_core::canonical::Hex32;
 use comity_core::list::{Accepted, Checked, ListState, Refusal, Submission, check_accepted, check_submission};
 use comity_core::members::roster::Keyring;
 use comity_core::signatures::merkle;
+use comity_core::values::canonical::Hex32;
 use openraft::BasicNode;
 use openraft::impls::leader_id_adv::LeaderId;
 

@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use comity_core::canonical::Hex32;
 use comity_core::list::{PublicText, Submission};
 use comity_core::records::proposal::PublicPart;
 use comity_core::signatures::dsse::Envelope;
+use comity_core::values::canonical::Hex32;
 use comity_proto::v1;
 use openraft::raft::{AppendError, AppendResult};
 use openraft::{BasicNode, EntryPayload};

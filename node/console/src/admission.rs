@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use comity_client::{Context, Node};
 use comity_core::Role;
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 
 use crate::person::Person;
 

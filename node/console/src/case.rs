@@ -320,8 +320,8 @@ pub(crate) fn translation_label(language: Language, translation: &Translation, i
 
 #[cfg(test)]
 mod tests {
-    use comity_core::edtf::DateRange;
     use comity_core::subjects::subject::NameKind;
+    use comity_core::values::edtf::DateRange;
 
     use super::*;
 

@@ -1,6 +1,6 @@
 //! Writes incomplete dates in words.
 
-use comity_core::edtf::{DateRange, PartialDate};
+use comity_core::values::edtf::{DateRange, PartialDate};
 
 use crate::language::Language;
 use crate::texts::{fill, texts};

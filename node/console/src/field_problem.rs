@@ -151,7 +151,7 @@ mod tests {
 
     #[test]
     fn an_invalid_value_has_its_cause_in_both_languages() {
-        use comity_core::code::{Code as _, RawCode};
+        use comity_core::values::code::{Code as _, RawCode};
         let sent = |cause: Option<&str>| words(FieldProblem::from_raw(&RawCode::new("INVALID").with("cause", &cause)));
         assert_eq!(sent(Some("member"))[1], "Saisissez le code d’un membre, par exemple FR.");
         assert_eq!(sent(None)[0], "This value is invalid: is odd.");

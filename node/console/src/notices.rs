@@ -3,7 +3,7 @@
 use askama::Template;
 use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{Html, IntoResponse as _, Response};
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 
 use crate::admission::NotAdmitted;
 use crate::fields::{Fields, address};

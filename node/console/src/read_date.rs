@@ -1,6 +1,6 @@
 //! Reads dates as people write them, in both languages: `3 February 2026`, `about 1962`, `entre 1960 et 1962`, `2026-02-03`.
 
-use comity_core::edtf::{DateRange, PartialDate};
+use comity_core::values::edtf::{DateRange, PartialDate};
 use jiff::civil::Date;
 
 use crate::language::{Language, plain};

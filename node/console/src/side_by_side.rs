@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 
 use comity_client::answer::{Entry, ImportedRecord};
-use comity_core::edtf::DateRange;
 use comity_core::list::Motion;
 use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::SourceRecord;
 use comity_core::text::word_runs::between_spaces;
+use comity_core::values::edtf::DateRange;
 
 use crate::case::{self, Case, source_record, subject_facts};
 use crate::language::{Language, plain};

@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_client::advice::next_step;
-use comity_core::code::Code as _;
 use comity_core::messages::reason::Reason;
 use comity_core::messages::warning::Warning;
 use comity_core::testing::warnings;
+use comity_core::values::code::Code as _;
 
 use crate::language::Language;
 

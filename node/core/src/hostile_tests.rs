@@ -7,7 +7,6 @@ use std::sync::LazyLock;
 use proptest::prelude::*;
 use proptest::sample::Index;
 
-use crate::canonical::{self, Hex32};
 use crate::list::export::ListExport;
 use crate::list::{Choice, ListState, PublicText, Submission, check_accepted};
 use crate::members::genesis::Genesis;
@@ -19,6 +18,7 @@ use crate::signatures::checkpoint::SignedCheckpoint;
 use crate::signatures::dsse::Envelope;
 use crate::signatures::merkle;
 use crate::testing::{Depth, Federation, History, MemberKeys, member, public_text};
+use crate::values::canonical::{self, Hex32};
 
 pub(crate) const PROPOSAL: &str = r#"{"title":"Case of Ada","marking":{"tier":"confidential","caveats":["orcon"],"releasable_to":["DE","OPCW"],
 "compartments":["ALPHA"],"handling":"with_consent","national":"CONFIDENTIEL"},"subject":{"kind":"person","names":[
@@ -159,7 +159,7 @@ fn read_names(text: &str) {
     reads_back::<crate::TrustDomain>(text);
     reads_back::<crate::KeyId>(text);
     reads_back::<crate::signatures::dsse::PublicKey>(text);
-    reads_back::<crate::edtf::DateRange>(text);
+    reads_back::<crate::values::edtf::DateRange>(text);
     reads_back::<crate::members::rule::Rule>(text);
     reads_back::<crate::list::EntryId>(text);
     reads_back::<crate::list::CommandId>(text);

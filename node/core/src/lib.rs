@@ -6,19 +6,11 @@
 
 pub mod approvals;
 pub mod audit;
-pub mod canonical;
-pub mod code;
-mod count;
-mod digest;
-pub mod edtf;
-pub mod fault;
-mod known_sync;
 pub mod list;
 pub mod members;
 pub mod messages;
 pub mod official;
 pub mod personal_data;
-pub mod quarter;
 pub mod records;
 pub mod sharing;
 pub mod signatures;
@@ -26,20 +18,18 @@ pub mod subjects;
 #[cfg(any(test, feature = "testing"))]
 pub mod testing;
 pub mod text;
-pub mod timestamp;
-pub mod violation;
-pub mod words;
+pub mod values;
 
 #[cfg(test)]
 mod hostile_tests;
 
-pub use count::counted;
-pub use digest::{sha256, sha256_of_reader};
-pub use known_sync::{KnownSync, WeakKnownSync};
 pub use members::member::MemberId;
 pub use members::spiffe::{Role, SpiffeId, TrustDomain};
 pub use records::marking::{Marking, Tier};
 pub use records::record::{RecordId, RecordKind, VersionId};
 pub use signatures::dsse::{Envelope, KeyId};
-pub use timestamp::Timestamp;
-pub use violation::{Cause, FieldProblem, FieldViolation, Violations};
+pub use values::count::counted;
+pub use values::digest::{sha256, sha256_of_reader};
+pub use values::known_sync::{KnownSync, WeakKnownSync};
+pub use values::timestamp::Timestamp;
+pub use values::violation::{Cause, FieldProblem, FieldViolation, Violations};

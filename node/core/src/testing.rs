@@ -22,7 +22,6 @@ pub use self::say::{Say, measure};
 pub use self::snapshot::Snapshot;
 pub use self::tries::{is_thorough, tries};
 pub use self::warnings::warnings;
-use crate::canonical::{self, Hex32};
 use crate::list::{
     AttestTime, BallotId, Choice, Command, CommandId, ListState, Motion, PublicText, Submission, Table, Vote, Withdraw,
 };
@@ -33,7 +32,8 @@ use crate::records::marking::Tier;
 use crate::records::proposal::PublicPart;
 use crate::records::record::{RecordId, RecordKind};
 use crate::signatures::dsse::PublicKey;
-use crate::timestamp::Timestamp;
+use crate::values::canonical::{self, Hex32};
+use crate::values::timestamp::Timestamp;
 
 /// The private keys of one member.
 #[derive(Debug, Clone)]

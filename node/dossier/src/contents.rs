@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::canonical::Hex32;
 use comity_core::list::{EntryId, PublishedEvent};
 use comity_core::records::clearance::Clearance;
 use comity_core::records::document::IntendedUse;
 use comity_core::records::proposal::PublicPart;
 use comity_core::sharing::dossier::Addressee;
 use comity_core::signatures::dsse::PublicKey;
+use comity_core::values::canonical::Hex32;
 use comity_core::{Marking, MemberId, Timestamp};
 use serde::{Deserialize, Serialize};
 

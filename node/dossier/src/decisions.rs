@@ -39,7 +39,7 @@ fn consents(decided: &Decided) -> String {
 
 #[cfg(test)]
 mod tests {
-    use comity_core::canonical::Hex32;
+    use comity_core::values::canonical::Hex32;
     use serde_json::json;
 
     use super::*;

@@ -1,13 +1,13 @@
 //! All that goes into a dossier.
 
 use comity_core::MemberId;
-use comity_core::canonical::Hex32;
 use comity_core::list::consolidated_text::MergedDetail;
 use comity_core::list::entry_graph::Tie;
 use comity_core::list::export::ListDigest;
 use comity_core::list::{AttachedMeasure, Publication};
 use comity_core::members::contact::Contact;
 use comity_core::members::genesis::Genesis;
+use comity_core::values::canonical::Hex32;
 
 use crate::contents::{Cover, EntryFacts};
 use crate::exhibit::Exhibit;

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::canonical::Hex32;
 use comity_core::records::document::{Document, LinkTarget, ReadBody, SourcesBody};
 use comity_core::sharing::dossier::{Chosen, Selection};
+use comity_core::values::canonical::Hex32;
 use comity_core::{Marking, MemberId, RecordId, VersionId};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;

@@ -1,7 +1,5 @@
 //! The labelled values of a subject and of an exhibit, in English.
 
-use comity_core::code::ToArgument;
-use comity_core::edtf::PartialDate;
 use comity_core::list::Measure;
 use comity_core::list::consolidated_text::{Detail, MergedDetail};
 use comity_core::list::entry_graph::Tie;
@@ -11,6 +9,8 @@ use comity_core::records::document::{CustodyEvent, ReadBody, SourcesBody};
 use comity_core::records::marking::Handling;
 use comity_core::records::proposal::{Involvement, PublicPart, Reliability, SubjectEvent};
 use comity_core::subjects::subject::{Identifier, Name, NameKind, NameQuality, SourceRecord, Subject, state_name};
+use comity_core::values::code::ToArgument;
+use comity_core::values::edtf::PartialDate;
 use comity_core::{MemberId, Timestamp};
 use serde_json::{Value, json};
 

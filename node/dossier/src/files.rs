@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
 use askama::Template as _;
-use comity_core::canonical::{self, Hex32};
 use comity_core::list::EntryId;
 use comity_core::list::entry_graph::{EndStatus, Tie};
 use comity_core::sha256;
 use comity_core::signatures::dsse::{Envelope, PublicKey};
+use comity_core::values::canonical::{self, Hex32};
 use ed25519_dalek::SigningKey;
 
 use crate::contents::{CONTENTS, Contents, PAYLOAD_TYPE, PROOF, STATEMENT, Statement};

@@ -10,7 +10,8 @@ use comity_core::members::contact::Contact;
 use comity_core::members::genesis::Genesis;
 use comity_core::records::proposal::PublicPart;
 use comity_core::subjects::subject::Link;
-use comity_core::{MemberId, Timestamp, canonical};
+use comity_core::values::canonical;
+use comity_core::{MemberId, Timestamp};
 
 #[derive(Debug, Clone)]
 pub struct ListHistory {

@@ -4,12 +4,12 @@
 
 use askama::Template;
 use comity_core::Timestamp;
-use comity_core::canonical::Hex32;
 use comity_core::list::entry_graph::EntryGraph;
 use comity_core::list::export::{PublicList, VerifiedList};
 use comity_core::list::{Authority, EntryId, Publication};
 use comity_core::members::genesis::Genesis;
 use comity_core::sha256;
+use comity_core::values::canonical::Hex32;
 use serde::Serialize;
 
 use crate::decisions;

@@ -1,7 +1,7 @@
-use comity_core::canonical::Hex32;
 use comity_core::list::{Authority, Consent, Ground, Motion, Publication};
 use comity_core::sha256;
 use comity_core::testing::{Federation, History};
+use comity_core::values::canonical::Hex32;
 
 use crate::tests::{Files, chain, delist, files, files_with, france, proven, read, text};
 use crate::{ChangeRow, Report, Verdict};

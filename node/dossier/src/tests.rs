@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::canonical::Hex32;
 use comity_core::list::entry_graph::EntryGraph;
 use comity_core::list::export::VerifiedList;
 use comity_core::list::{EntryId, Ground, Motion, Publication};
@@ -10,6 +9,7 @@ use comity_core::members::contact::Contact;
 use comity_core::records::document::{Document, IntendedUse};
 use comity_core::sharing::dossier::{Addressee, Chosen, Selection};
 use comity_core::testing::{Depth, Federation, History};
+use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, RecordKind, VersionId, sha256};
 use serde_json::{Value, json};
 
@@ -26,7 +26,9 @@ pub(super) fn text(name: &str, commands: &[&EntryId]) -> Vec<u8> {
     let names = json!([{ "full": name, "kind": "primary" }]);
     let subject = json!({ "kind": "person", "names": names, "nationalities": ["SY"], "links": links });
     let part = json!({ "subject": subject, "statement_of_case": "Took part.", "involvement": ["uses"] });
-    comity_core::canonical::to_vec(&serde_json::from_value::<comity_core::records::proposal::PublicPart>(part).unwrap())
+    comity_core::values::canonical::to_vec(
+        &serde_json::from_value::<comity_core::records::proposal::PublicPart>(part).unwrap(),
+    )
 }
 
 pub(super) fn proven(history: &History) -> VerifiedList {
@@ -352,7 +354,7 @@ fn each_decision_on_another_entry_is_a_change_exactly_if_the_index_would_have_an
                 { "relation": "commands", "name": pick(2) },
                 { "relation": "owns", "name": "A firm", "record": record(3) },
             ]);
-            let part = comity_core::canonical::to_vec(&part);
+            let part = comity_core::values::canonical::to_vec(&part);
             let then = history.clone();
             let [entry, into] = [pick(4), pick(5)];
             let is_listed = |id: &EntryId| then.state.entry(id).unwrap().is_listed();
@@ -380,7 +382,7 @@ fn the_index_has_roles_events_in_order_and_translations() {
     part["events"] = json!([{ "kind": "acquittal", "date": "2024" }, { "kind": "warrant", "date": "2023" }]);
     part["translations"] = json!([{ "language": "fr", "statement_of_case": "Les motifs." }]);
     let mut history = History::new(Federation::with(3, |document| document.rules_version = 4));
-    let entry = history.list_text(france(), comity_core::canonical::to_vec(&part));
+    let entry = history.list_text(france(), comity_core::values::canonical::to_vec(&part));
     let index = String::from_utf8(files(&history, &entry, false).remove("index.html").unwrap()).unwrap();
     let words = ["not authentic", "Les motifs.", "role: carried out", "attributed by a panel", "warrant", "acquittal"];
     assert!(words.map(|words| index.find(words).unwrap()).is_sorted(), "{index}");

@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::canonical::{self, Hex32};
 use comity_core::list::EntryId;
 use comity_core::list::export::{
     KeyStanding, ListDigest, ListExport, PublicEntry, PublicList, PublishedStatus, VerifiedList,
@@ -11,6 +10,7 @@ use comity_core::members::genesis::Genesis;
 use comity_core::members::roster::MemberStatus;
 use comity_core::official::same_subject::Profile;
 use comity_core::signatures::dsse::Envelope;
+use comity_core::values::canonical::{self, Hex32};
 use comity_core::{MemberId, sha256};
 
 use crate::changes::{Change, Given};

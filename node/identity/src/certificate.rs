@@ -1,7 +1,7 @@
 //! Reads the certificate of a node or person (a leaf). It must have exactly one SPIFFE id and no other name for its holder.
 
 use comity_core::audit::access::certificate::LoggedCertificate;
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 use comity_core::{SpiffeId, Timestamp, sha256};
 use rustls_pki_types::CertificateDer;
 use rustls_pki_types::pem::PemObject as _;

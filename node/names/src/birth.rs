@@ -1,6 +1,6 @@
 //! Compares dates of birth.
 
-use comity_core::edtf::{DateRange, PartialDate};
+use comity_core::values::edtf::{DateRange, PartialDate};
 
 /// "About 1962" can be this many years off.
 const APPROXIMATE_YEARS: i16 = 3;

@@ -1,8 +1,8 @@
 //! What is known of the party that is screened.
 
 use comity_core::Timestamp;
-use comity_core::edtf::DateRange;
 use comity_core::subjects::subject::{CountryCode, SubjectKind};
+use comity_core::values::edtf::DateRange;
 
 /// Whom to look for. Only the name is needed.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

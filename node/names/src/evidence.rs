@@ -4,8 +4,8 @@ use std::borrow::Cow;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use comity_core::edtf::DateRange;
 use comity_core::subjects::subject::{Identifier, NameQuality, Subject, SubjectKind};
+use comity_core::values::edtf::DateRange;
 
 use crate::birth::{self, Agreement};
 use crate::comparison::SCORE_AT_ALLOWANCE;

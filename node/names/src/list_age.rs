@@ -1,7 +1,7 @@
 //! When a screening warns that a list is old.
 
 use comity_core::Timestamp;
-use comity_core::edtf::PartialDate;
+use comity_core::values::edtf::PartialDate;
 
 /// A list of more days ago is old.
 pub const FRESH_DAYS: i64 = 7;

@@ -6,9 +6,9 @@ use std::hash::BuildHasher as _;
 use std::ops::Range;
 use std::sync::{Arc, OnceLock};
 
-use comity_core::edtf::PartialDate;
 use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::{Identifier, NameKind, Subject, SubjectKind};
+use comity_core::values::edtf::PartialDate;
 use rustc_hash::FxBuildHasher;
 
 use crate::further_names::{enumerated_names, further_names, is_ordinary_phrase};

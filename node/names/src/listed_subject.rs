@@ -2,8 +2,8 @@
 
 use std::ops::RangeInclusive;
 
-use comity_core::edtf::DateRange;
 use comity_core::subjects::subject::Subject;
+use comity_core::values::edtf::DateRange;
 
 /// What the label of a note has if the note is about a date of birth, without its spaces and signs. A reader notes
 /// what it has not understood under the name of the list's own field.

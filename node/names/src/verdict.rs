@@ -2,8 +2,8 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
-use comity_core::edtf::DateRange;
 use comity_core::subjects::subject::{CountryCode, Slug, SubjectKind};
+use comity_core::values::edtf::DateRange;
 use serde::{Deserialize, Serialize};
 
 /// The result for one customer.

@@ -5,7 +5,8 @@ use std::fmt;
 
 use comity_core::records::marking::{Caveat, Compartment, Handling};
 use comity_core::sharing::release::{Party, RecordHeader, ReleaseLevel, Share};
-use comity_core::{FieldProblem, Marking, MemberId, RecordId, RecordKind, Tier, Timestamp, Violations, canonical};
+use comity_core::values::canonical;
+use comity_core::{FieldProblem, Marking, MemberId, RecordId, RecordKind, Tier, Timestamp, Violations};
 use serde::Deserialize;
 
 use crate::decide::{Level, Policies};

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 use comity_core::{SpiffeId, Timestamp};
 use tokio::sync::Notify;
 

@@ -13,7 +13,7 @@ mod unsettled;
 
 use comity_core::approvals::action::{Action, RecordAction};
 use comity_core::approvals::outcome::Outcome;
-use comity_core::canonical::{self, Hex32};
+use comity_core::values::canonical::{self, Hex32};
 use comity_core::{SpiffeId, Timestamp};
 
 pub use outcome::StoredOutcome;

@@ -1,5 +1,5 @@
 use comity_core::approvals::approval::{ApprovalKind, LateEffect};
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 
 use super::*;
 use crate::test_store::{TestStore, at, person, version};

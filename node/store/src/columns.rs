@@ -3,9 +3,9 @@
 use std::str::FromStr;
 
 use comity_core::Timestamp;
-use comity_core::canonical::{self, Hex32};
 use comity_core::records::document::DocumentVersion;
 use comity_core::sharing::release::ReleaseLevel;
+use comity_core::values::canonical::{self, Hex32};
 
 use crate::error::StoreError;
 use crate::sql::Row;

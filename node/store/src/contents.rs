@@ -4,7 +4,8 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use comity_core::audit::access::AccessRecord;
-use comity_core::{Timestamp, canonical, counted};
+use comity_core::values::canonical;
+use comity_core::{Timestamp, counted};
 use sqlx::{Connection as _, PgConnection, SqliteConnection};
 
 use crate::boxed::boxed;

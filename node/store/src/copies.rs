@@ -8,8 +8,8 @@ pub(crate) mod unconfirmed;
 
 use std::collections::BTreeMap;
 
-use comity_core::canonical::Hex32;
 use comity_core::sharing::view::{ItemDocument, PageItem, SealedItem};
+use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, RecordId, RecordKind, Timestamp};
 
 pub use self::apply::{AppliedPage, CopyError, Progress, ReceivedItem, ReceivedPage};

@@ -5,12 +5,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::canonical::{self, Hex32};
 use comity_core::official::gaps::GapId;
 use comity_core::personal_data::erased_record::{ERASED_TEXT, ErasedRecord};
 use comity_core::records::document::{Document, Recall};
 use comity_core::records::marking::{Marking, Tier};
 use comity_core::sharing::share_row::ShareEvent;
+use comity_core::values::canonical::{self, Hex32};
 use comity_core::{RecordId, SpiffeId, Timestamp, VersionId};
 
 use crate::boxed::boxed;

@@ -1,7 +1,7 @@
 use comity_core::approvals::action::Action;
 use comity_core::approvals::outcome::Outcome;
-use comity_core::canonical;
 use comity_core::sharing::recall::Answer;
+use comity_core::values::canonical;
 use comity_core::{Marking, RecordKind, Tier};
 use serde_json::json;
 

@@ -9,9 +9,9 @@ use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use comity_core::canonical::Hex32;
 use comity_core::personal_data::erased_record::ErasedRecord;
 use comity_core::sharing::share_row::ShareLine;
+use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 
 use crate::error::StoreError;

@@ -12,7 +12,7 @@ use std::os::unix::fs::{FileExt as _, OpenOptionsExt as _};
 use std::path::PathBuf;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use comity_core::canonical::{self, Hex32};
+use comity_core::values::canonical::{self, Hex32};
 use serde::{Deserialize, Serialize};
 
 use crate::columns;

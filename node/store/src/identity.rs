@@ -2,7 +2,7 @@
 //! anything.
 
 use comity_core::MemberId;
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 
 use crate::columns;
 use crate::database::Connection;

@@ -5,8 +5,8 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::canonical::Hex32;
 use comity_core::sha256;
+use comity_core::values::canonical::Hex32;
 
 use crate::columns;
 use crate::database::Connection;

@@ -77,7 +77,7 @@ async fn withdrawals_replaced_versions_and_erasures_apply_to_later_shares_too() 
 #[tokio::test]
 async fn an_approved_erasure_that_was_waiting_is_known_again_and_erases_nothing() {
     let elsewhere = TestStore::with_drafts(0).await;
-    let seed = comity_core::canonical::Hex32([7; 32]);
+    let seed = comity_core::values::canonical::Hex32([7; 32]);
     elsewhere.store.eraser().note_approved(&[1, 2, 3].map(|of| record("FR", of)), seed).await.unwrap();
     let late = elsewhere.store.eraser().erasures.text().unwrap() + &line(2, "erased");
     let test = TestStore::with_drafts(2).await;

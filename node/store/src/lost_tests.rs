@@ -1,7 +1,7 @@
-use comity_core::canonical::Hex32;
 use comity_core::records::document::Document;
 use comity_core::sharing::release::ReleaseLevel;
 use comity_core::sharing::share_terms::ShareTerms;
+use comity_core::values::canonical::Hex32;
 use comity_core::{RecordKind, VersionId};
 
 use super::*;

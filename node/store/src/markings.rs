@@ -3,7 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::{Marking, RecordId, Timestamp, VersionId, canonical};
+use comity_core::values::canonical;
+use comity_core::{Marking, RecordId, Timestamp, VersionId};
 
 use crate::boxed::boxed;
 use crate::columns;

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 use comity_core::{KnownSync, MemberId};
 use sqlx::postgres::PgConnectOptions;
 use tokio::sync::watch;

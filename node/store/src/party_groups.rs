@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use comity_core::MemberId;
-use comity_core::canonical::Hex32;
 use comity_core::members::party_group::GroupName;
+use comity_core::values::canonical::Hex32;
 
 use crate::boxed::boxed;
 use crate::columns::{self, sql_limit};

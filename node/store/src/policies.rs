@@ -1,6 +1,6 @@
 //! The policies for partners: every version that two people put into force.
 
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, SpiffeId, Timestamp, sha256};
 
 use crate::boxed::boxed;

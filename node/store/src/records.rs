@@ -14,10 +14,10 @@ pub mod untabled;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::canonical::Hex32;
 use comity_core::records::document::{Document, LinkTarget};
 use comity_core::sharing::share_row::ShareEvent;
 use comity_core::sharing::share_terms::ShareTerms;
+use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, RecordId, RecordKind, Timestamp, VersionId};
 
 pub use comity_core::sharing::share_row::{Onward, StoredShare};

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use comity_core::MemberId;
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 
 use crate::boxed::boxed;
 use crate::columns::PAGE_MAX_ROWS;

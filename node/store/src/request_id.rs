@@ -1,7 +1,7 @@
 //! The ids that callers give their requests, and the one statement that stores the answer to such a request.
 
-use comity_core::canonical::Hex32;
 use comity_core::records::document::Document;
+use comity_core::values::canonical::Hex32;
 use comity_core::{SpiffeId, sha256};
 
 use crate::database::Connection;

@@ -10,7 +10,7 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use comity_core::MemberId;
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 use sqlx::sqlite::{SqliteConnectOptions, SqlitePoolOptions};
 use sqlx::{ConnectOptions as _, SqlitePool};
 use tokio::runtime::Runtime;

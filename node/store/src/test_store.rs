@@ -7,8 +7,8 @@
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicU32, Ordering};
 
-use comity_core::canonical::Hex32;
 use comity_core::records::document::Document;
+use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, RecordId, RecordKind, SpiffeId, Timestamp, VersionId};
 use comity_testkit::{Need, need};
 use sqlx::postgres::PgConnectOptions;

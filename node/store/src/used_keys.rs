@@ -2,7 +2,7 @@
 
 use comity_core::audit::access::certificate::Port;
 use comity_core::audit::access::key_history::KeyHistory;
-use comity_core::canonical::{self, Hex32};
+use comity_core::values::canonical::{self, Hex32};
 use comity_core::{SpiffeId, Timestamp};
 use serde::{Deserialize, Serialize};
 

@@ -10,11 +10,11 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::{fs, io};
 
-use comity_core::canonical::Hex32;
 use comity_core::list::EntryId;
 use comity_core::list::export::{InvalidStartingPoint, Known, ListDigest, Memory, StartingPoint};
 use comity_core::members::genesis::Genesis;
 use comity_core::text::unicode::in_utf_8;
+use comity_core::values::canonical::Hex32;
 
 use crate::file::{with_ending, write_whole};
 

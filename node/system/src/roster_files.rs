@@ -5,8 +5,8 @@
 use std::path::{Path, PathBuf};
 
 use comity_core::Violations;
-use comity_core::canonical::InvalidJson;
 use comity_core::members::genesis::{Genesis, RosterMember};
+use comity_core::values::canonical::InvalidJson;
 
 use crate::file::{Unreadable, read_bounded};
 
@@ -39,6 +39,6 @@ pub fn read_genesis(path: &Path) -> Result<Genesis, RosterFileError> {
 /// It cannot be read, or is not a row.
 pub fn read_row(path: &Path) -> Result<RosterMember, RosterFileError> {
     let bytes = read_bounded(path, ROW_MAX_BYTES)?;
-    comity_core::canonical::from_slice(&bytes)
+    comity_core::values::canonical::from_slice(&bytes)
         .map_err(|problem| RosterFileError::Row { path: path.to_owned(), problem })
 }

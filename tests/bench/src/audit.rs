@@ -13,7 +13,7 @@ use comity_bench::measure::{Measurement, Window, micros};
 use comity_bench::report::{Row, note, percentile};
 use comity_core::VersionId;
 use comity_core::audit::access::{AccessRecord, AccessedResource, ExchangedPage};
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 use comity_store::{AccessLog, KeyFile, NationalStore, StoreLocation};
 use comity_tests::Problem;
 use tokio::task::JoinSet;

@@ -5,7 +5,7 @@ use std::io::Write as _;
 use std::process::ExitCode;
 
 use clap::Parser;
-use comity_core::fault::Fault;
+use comity_core::values::fault::Fault;
 
 use crate::plan::Plan;
 use crate::run::{Failure, Report};

@@ -4,9 +4,9 @@
 use std::time::Duration;
 
 use comity_core::Envelope;
-use comity_core::fault;
 use comity_core::list::Command;
 use comity_core::signatures::merkle;
+use comity_core::values::fault;
 use futures::FutureExt as _;
 
 use crate::invariants::{Broken, Invariant, all};

@@ -1,7 +1,7 @@
 //! A leaf of the command log, as some node first showed it.
 
-use comity_core::canonical::Hex32;
 use comity_core::list::Command;
+use comity_core::values::canonical::Hex32;
 use comity_core::{Envelope, MemberId};
 
 pub(crate) struct Leaf {

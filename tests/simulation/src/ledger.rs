@@ -4,9 +4,9 @@
 use std::collections::BTreeMap;
 
 use comity_core::MemberId;
-use comity_core::canonical::Hex32;
 use comity_core::list::Submission;
 use comity_core::signatures::merkle;
+use comity_core::values::canonical::Hex32;
 
 #[derive(Debug, Clone)]
 pub(crate) struct Submitted {

@@ -9,13 +9,13 @@ mod validity;
 
 use std::collections::BTreeSet;
 
-use comity_core::canonical::Hex32;
 use comity_core::list::{BallotId, Choice, Command, CommandId, EntryId, Motion};
 use comity_core::members::calendar::{days_after, months_after};
 use comity_core::members::genesis::Genesis;
 use comity_core::members::roster::MemberStatus;
 use comity_core::members::rule::{Rule, Rules};
 use comity_core::signatures::merkle;
+use comity_core::values::canonical::Hex32;
 use comity_core::{Envelope, KeyId, MemberId, RecordId, Timestamp};
 use sha2::{Digest as _, Sha256};
 

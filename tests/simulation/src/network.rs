@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use comity_consensus::simulation::Dialler;
 use comity_core::audit::access::certificate::LoggedCertificate;
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, Timestamp};
 use comity_identity::Peer;
 use hyper_util::rt::TokioIo;

@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use comity_core::fault::Fault;
 use comity_core::list::ListState;
 use comity_core::members::rule::{BallotKind, Rule, Rules};
+use comity_core::values::fault::Fault;
 
 use crate::random::SeededRandom;
 use crate::reach::MAJORITIES_MAX;

@@ -8,9 +8,9 @@ use std::time::{Duration, UNIX_EPOCH};
 
 use comity_consensus::simulation::{DiskFaults, set_seed};
 use comity_core::MemberId;
-use comity_core::fault;
 use comity_core::list::{Ballot, BallotState, ListState};
 use comity_core::testing::{ballot_id, proposal_id, public_text};
+use comity_core::values::fault;
 use turmoil::Sim;
 
 use crate::cities;

@@ -9,8 +9,8 @@
 
 use std::ops::Range;
 
-use comity_core::fault::Fault;
 use comity_core::testing::tries;
+use comity_core::values::fault::Fault;
 use comity_simulation::{Failure, Plan, Report, run, run_seeds};
 
 fn seeds(usual: u32) -> Range<u64> {

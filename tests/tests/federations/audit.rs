@@ -7,8 +7,8 @@ use crate::support::{PATIENCE, Setup};
 use comity_cli::Exit;
 use comity_core::Role;
 use comity_core::audit::access::{AccessLeaf, AccessRecord, AccessedResource};
-use comity_core::canonical::Hex32;
 use comity_core::signatures::merkle::Frontier;
+use comity_core::values::canonical::Hex32;
 use sqlx::Row as _;
 use sqlx::sqlite::{SqliteConnectOptions, SqlitePool};
 

@@ -8,7 +8,7 @@ use comity_cli::Exit;
 use comity_client::bundle::{self, Trust};
 use comity_core::Role::{Auditor, Operator};
 use comity_core::audit::access::{AccessRecord, AccessedResource, LogRoster, Outcome};
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 use comity_testkit::wait_until;
 use serde_json::{Value, json};
 

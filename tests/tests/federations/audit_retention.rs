@@ -131,7 +131,7 @@ async fn a_report_reads_the_archives_or_says_unknown(setup: &Setup, first_file: 
     let saved = std::fs::read_to_string(&file).unwrap();
     assert!(saved.contains("Ask Orlo."));
     let log = setup.ok("FR", Role::Auditor, &["audit", "log"]).await.to_string();
-    assert!(log.contains(&comity_core::canonical::Hex32(comity_core::sha256(saved.as_bytes())).to_string()));
+    assert!(log.contains(&comity_core::values::canonical::Hex32(comity_core::sha256(saved.as_bytes())).to_string()));
     assert!(log.contains("archives_unread"));
     assert!(!log.contains("Orlo"));
 

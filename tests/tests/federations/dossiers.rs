@@ -99,7 +99,7 @@ async fn records(setup: &Setup, entry: &str) -> ([String; 4], Vec<String>) {
         "DE-I-".into(),
         "REL TO".into(),
         "CANARY".into(),
-        comity_core::canonical::Hex32(sha256(b"CANARY\n")).to_string(),
+        comity_core::values::canonical::Hex32(sha256(b"CANARY\n")).to_string(),
     ]);
     (options, secret)
 }

@@ -11,10 +11,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::support::{PATIENCE, Setup};
-use comity_core::canonical::{self, Hex32};
 use comity_core::sharing::recall::{Answer as Answered, AnswerStatement, sign_answer};
 use comity_core::sharing::view::{Change, PageItem, PageStatement, RECEIPT_TYPE, ReceiptStatement, sign_receipt};
 use comity_core::signatures::dsse::Envelope;
+use comity_core::values::canonical::{self, Hex32};
 use comity_core::{MemberId, RecordId, RecordKind, Role, Tier};
 use comity_demo::federation::Federation;
 use comity_identity::SigningKeyFile;

@@ -6,7 +6,8 @@ use std::collections::BTreeSet;
 use comity_app::Decided;
 use comity_core::audit::access::Outcome;
 use comity_core::sharing::view::{Change, PageItem};
-use comity_core::{MemberId, RecordId, Tier, canonical};
+use comity_core::values::canonical;
+use comity_core::{MemberId, RecordId, Tier};
 use comity_node::config::Config;
 use comity_node::{Opened, open};
 use comity_store::access_log::{AccessFilter, Order};
@@ -59,7 +60,7 @@ impl Setup {
         let asked = node.approvals.ask_by(&asked.author.clone().into(), asked).await.unwrap();
         node.approvals
             .decide_as_seen(
-                (&person("approver/desk-2"), comity_core::canonical::Hex32([0; 32])),
+                (&person("approver/desk-2"), comity_core::values::canonical::Hex32([0; 32])),
                 &asked.approval.id,
                 Decided::Yes(None),
                 None,

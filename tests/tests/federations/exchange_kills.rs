@@ -10,10 +10,10 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::Duration;
 
 use crate::support::{PATIENCE, Setup};
-use comity_core::canonical;
 use comity_core::sharing::view::{Change, PageStatement, ViewName, verify_receipt};
 use comity_core::signatures::dsse::{Envelope, PublicKey};
 use comity_core::signatures::merkle;
+use comity_core::values::canonical;
 use comity_core::{MemberId, RecordId, Role, Tier, Timestamp};
 use comity_demo::net::Net;
 use comity_proto::v1;

@@ -3,13 +3,13 @@
 
 use crate::support::{PATIENCE, Setup};
 use comity_cli::Exit;
-use comity_core::canonical::Hex32;
 use comity_core::records::document::Document;
 use comity_core::sharing::recall::{RecallStatement, sign_recall};
 use comity_core::sharing::release::ReleaseLevel;
 use comity_core::sharing::view::{Change, PageItem, PageStatement, SealedItem, Views, sign_page, verify_receipt};
 use comity_core::signatures::dsse::Envelope;
 use comity_core::signatures::merkle;
+use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, RecordId, RecordKind, Role, VersionId};
 use comity_demo::federation::Federation;
 use comity_identity::SigningKeyFile;
@@ -301,7 +301,7 @@ async fn nothing_of_an_invalid_page_is_stored() {
     let key = setup.federation.genesis.member(member("DE")).unwrap().node_key;
     let receipt = verify_receipt(&Envelope::from_bytes(&receipt).unwrap(), &key.0).unwrap();
     let page: PageStatement =
-        comity_core::canonical::from_slice(&Envelope::from_bytes(&page.envelope).unwrap().payload).unwrap();
+        comity_core::values::canonical::from_slice(&Envelope::from_bytes(&page.envelope).unwrap().payload).unwrap();
     assert_eq!((receipt.root, receipt.last_number, receipt.to), (page.root, 1, member("DE")));
     let taken = staff.get(record).await.unwrap();
     assert_eq!((taken.title.as_str(), staff.partner(member("FR")).await.unwrap().copies), ("A title of FR", 1));

@@ -10,8 +10,8 @@ use std::time::Duration;
 
 use crate::support::{PATIENCE, Setup};
 use comity_core::audit::access::{AccessLeaf, AccessRecord, Outcome, PAGE_RECEIVED, PAGE_SENT};
-use comity_core::canonical::Hex32;
 use comity_core::testing::tries;
+use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, RecordId, Role, Tier};
 use comity_demo::federation::Federation;
 use comity_proto::v1;

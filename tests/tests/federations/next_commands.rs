@@ -7,7 +7,7 @@ use std::process::Command;
 
 use crate::support::{Setup, flat, program};
 use comity_core::Role::{Admin, Operator};
-use comity_core::canonical;
+use comity_core::values::canonical;
 
 const MEMBERS: [&str; 3] = ["FR", "DE", "CA"];
 

@@ -6,7 +6,7 @@ use std::process::Command;
 
 use comity_cli::Exit;
 use comity_core::Role::Operator;
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 use comity_testkit::{Need, need};
 use sha2::{Digest as _, Sha256};
 

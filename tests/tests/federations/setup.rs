@@ -101,7 +101,7 @@ fn a_founder_gets_the_system_layout_and_a_second_run_changes_nothing() {
     assert!(done(folder, two).contains("one lost machine ends the federation"));
     let name = |own: &str, file: &str| {
         done(folder, &format!("comity member genesis {own} pki/de/member.json pki/ca/member.json --name P -O {file}"));
-        comity_core::canonical::Hex32(comity_core::sha256(&fs::read(folder.join(file)).unwrap())).to_string()
+        comity_core::values::canonical::Hex32(comity_core::sha256(&fs::read(folder.join(file)).unwrap())).to_string()
     };
     let (right, other) = (name("safe/fr/member.json", "genesis.json"), name("pki/fr/member.json", "other.json"));
     let set_up = "comity-node setup --root fr --member FR --keys safe --operator-listen 0.0.0.0:7444 --genesis";
@@ -261,7 +261,8 @@ fn found_alone(folder: &Path) -> String {
     let set_up = "comity-node setup --root fr --member FR --keys safe";
     done(folder, &format!("{set_up} --found --endpoint {peer}"));
     done(folder, "comity member genesis safe/fr/member.json --name P -O genesis.json");
-    let name = comity_core::canonical::Hex32(comity_core::sha256(&fs::read(folder.join("genesis.json")).unwrap()));
+    let name =
+        comity_core::values::canonical::Hex32(comity_core::sha256(&fs::read(folder.join("genesis.json")).unwrap()));
     let name = format!("{}-{}", &name.to_string()[..4], &name.to_string()[4..]);
     let listen = format!("--listen {peer} --operator-listen {operator} --health-listen {health}");
     format!("{set_up} --genesis genesis.json --federation {name} {listen}")

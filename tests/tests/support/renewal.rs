@@ -4,7 +4,7 @@ use std::fs;
 use std::time::Duration;
 
 use comity_core::Role::Admin;
-use comity_core::canonical;
+use comity_core::values::canonical;
 use comity_tests::federation::free_ports;
 
 use super::{PATIENCE, Setup};

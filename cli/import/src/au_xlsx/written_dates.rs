@@ -1,6 +1,6 @@
 //! Dates in words, several in one cell: `a) Approximately 1966 b) 1960`, `Between 1968 and 1973`, `19/03/1967; alt DOB: 19/11/1956`.
 
-use comity_core::edtf::{DateRange, PartialDate};
+use comity_core::values::edtf::{DateRange, PartialDate};
 
 use crate::dates::{self, FIRST_YEAR, LAST_YEAR};
 

@@ -1,7 +1,7 @@
 //! The details of a subject: names, births, nationalities, addresses, documents and remarks.
 
-use comity_core::edtf::DateRange;
 use comity_core::subjects::subject::{Address, Contact, Identifier, Link, SourceRecord, Subject, SubjectKind};
+use comity_core::values::edtf::DateRange;
 
 use super::names;
 use super::tables::{Place, Tables};

@@ -1,6 +1,6 @@
 //! A date in a list: a day, a month or a year, an approximate one, or a range.
 
-use comity_core::edtf::{DateRange, PartialDate};
+use comity_core::values::edtf::{DateRange, PartialDate};
 
 use super::parts::{date, digits, is_of_this_calendar, is_year, plain, unambiguous_parts};
 use crate::label::Label;

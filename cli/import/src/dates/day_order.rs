@@ -3,7 +3,7 @@
 use std::fmt;
 use std::str::FromStr;
 
-use comity_core::edtf::PartialDate;
+use comity_core::values::edtf::PartialDate;
 
 use super::numbers::{of_serial, three_numbers, without_time};
 use super::parts::is_year;

@@ -1,6 +1,6 @@
 //! Numeric dates: `07/02/1961`, and spreadsheets' serial numbers of days.
 
-use comity_core::edtf::PartialDate;
+use comity_core::values::edtf::PartialDate;
 use jiff::ToSpan as _;
 use jiff::civil::Date;
 

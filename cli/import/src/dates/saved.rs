@@ -1,7 +1,7 @@
 //! A date as spreadsheets and databases save it: in the order of its column, with the year first, with the name of the month, or as the number of
 //! days since 1900.
 
-use comity_core::edtf::PartialDate;
+use comity_core::values::edtf::PartialDate;
 
 use super::day_order::DayOrder;
 use super::numbers::{is_serial, of_serial, three_numbers, without_time};

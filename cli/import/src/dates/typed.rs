@@ -1,6 +1,6 @@
 //! Dates as people type them.
 
-use comity_core::edtf::DateRange;
+use comity_core::values::edtf::DateRange;
 
 use super::claim::parse;
 use super::parts::{FIRST_YEAR, plain};

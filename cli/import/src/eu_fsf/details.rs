@@ -1,7 +1,7 @@
 //! Births, citizenships, addresses and documents of the European Union's list.
 
-use comity_core::edtf::DateRange;
 use comity_core::subjects::subject::{Address, Contact, CountryCode, FALSE_SCHEME, Identifier, Subject};
+use comity_core::values::edtf::DateRange;
 use jiff::civil::Date;
 
 use crate::countries;

@@ -1,7 +1,7 @@
 //! Features: the typed details of a subject in OFAC's newer formats. The CSV has columns and remarks instead.
 
-use comity_core::edtf::{DateRange, PartialDate};
 use comity_core::subjects::subject::Craft;
+use comity_core::values::edtf::{DateRange, PartialDate};
 
 use super::statements::Profile;
 

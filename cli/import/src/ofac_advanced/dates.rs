@@ -1,6 +1,6 @@
 //! Dates that consist of several elements.
 
-use comity_core::edtf::{DateRange, PartialDate};
+use comity_core::values::edtf::{DateRange, PartialDate};
 
 use crate::element::Element;
 use crate::ofac;

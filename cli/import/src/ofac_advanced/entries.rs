@@ -1,8 +1,8 @@
 //! The measures on a party, with their dates and legal basis.
 
-use comity_core::edtf::PartialDate;
 use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::{Programme, Slug};
+use comity_core::values::edtf::PartialDate;
 
 use super::dates::point;
 use super::words::{Words, number};

@@ -1,9 +1,9 @@
 //! Reads the cells of one row as values, and collects what is wrong with them.
 
-use comity_core::edtf::DateRange;
 use comity_core::list::Measure;
 use comity_core::records::proposal::{Involvement, MeasureSought};
 use comity_core::subjects::subject::{CountryCode, Identifier, Slug, SubjectKind, is_rounded};
+use comity_core::values::edtf::DateRange;
 
 use super::field::{ColumnField as _, Field};
 use super::map::Column;

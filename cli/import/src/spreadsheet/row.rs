@@ -4,8 +4,9 @@ use std::collections::BTreeSet;
 
 use comity_core::records::marking::Marking;
 use comity_core::records::proposal::{Proposal, PublicPart, Source};
+use comity_core::sha256;
 use comity_core::subjects::subject::{Address, Name, NameKind, NameQuality, Subject, SubjectKind};
-use comity_core::{canonical, sha256};
+use comity_core::values::canonical;
 
 use super::cells::Cells;
 use super::field::Field;

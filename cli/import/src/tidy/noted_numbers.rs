@@ -5,9 +5,9 @@
 
 use std::ops::Range;
 
-use comity_core::edtf::PartialDate;
 use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::{CountryCode, Identifier, NOTED_SCHEME, Subject, is_filler, is_rounded};
+use comity_core::values::edtf::PartialDate;
 
 use crate::label::Label;
 use crate::{checked_number, countries};

@@ -2,11 +2,11 @@
 
 use std::path::Path;
 
-use comity_core::edtf::DateRange;
 use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::{
     Address, Contact, Craft, Identifier, Link, Name, NameKind, NameQuality, Programme, Slug, Subject, SubjectKind,
 };
+use comity_core::values::edtf::DateRange;
 
 use crate::element::Element;
 use crate::error::ImportError;

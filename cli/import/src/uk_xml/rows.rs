@@ -1,7 +1,7 @@
 //! The UK Sanctions List as CSV. There is a row for each combination of a subject's names, addresses, dates of birth
 //! and so on. Rows are grouped by their unique id and converted to the elements of the XML.
 
-use comity_core::edtf::PartialDate;
+use comity_core::values::edtf::PartialDate;
 
 use super::record::put;
 use crate::dates::DayOrder;

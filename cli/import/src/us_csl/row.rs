@@ -1,8 +1,8 @@
 //! Reads a subject from its rows.
 
-use comity_core::edtf::{DateRange, PartialDate};
 use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::{Address, Craft, NameKind, NameQuality, Programme, SourceRecord, SubjectKind};
+use comity_core::values::edtf::{DateRange, PartialDate};
 use jiff::civil::Date;
 
 use crate::element::Element;

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::rc::Rc;
 
-use comity_core::edtf::PartialDate;
+use comity_core::values::edtf::PartialDate;
 
 use crate::element::filled;
 use crate::text::without_entities;

@@ -5,7 +5,7 @@ mod styles;
 
 use std::rc::Rc;
 
-use comity_core::edtf::PartialDate;
+use comity_core::values::edtf::PartialDate;
 
 use self::styles::Styles;
 use super::cells::Cell;

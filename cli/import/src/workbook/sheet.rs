@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 use std::path::Path;
 
-use comity_core::edtf::PartialDate;
+use comity_core::values::edtf::PartialDate;
 
 use super::cells::Cell;
 use crate::error::ImportError;

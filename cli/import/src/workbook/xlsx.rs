@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::str::FromStr;
 
-use comity_core::edtf::PartialDate;
+use comity_core::values::edtf::PartialDate;
 
 use self::cell::{Values, rich_text, strikes};
 use self::parts::Parts;

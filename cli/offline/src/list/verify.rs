@@ -12,7 +12,8 @@ use comity_core::list::export::{
     Known, KnownSigners, ListDigest, Older, PublicEntry, PublishedStatus, StateUse, VerifiedList,
 };
 use comity_core::members::genesis::Genesis;
-use comity_core::{MemberId, Timestamp, canonical};
+use comity_core::values::canonical;
+use comity_core::{MemberId, Timestamp};
 use comity_publish::{Index, Proven, VerifiedFolder};
 use comity_system::roster_files::read_genesis;
 use comity_verdict::list::{self as verdict, CheckedList};

@@ -3,9 +3,9 @@
 use std::path::{Path, PathBuf};
 
 use clap::{ArgGroup, Args};
-use comity_core::canonical::Hex32;
-use comity_core::edtf::DateRange;
 use comity_core::subjects::subject::{CountryCode, SubjectKind};
+use comity_core::values::canonical::Hex32;
+use comity_core::values::edtf::DateRange;
 use comity_import::text::Encoding;
 use comity_import::{DayOrder, Hints, Progress, spreadsheet};
 use comity_screen::{

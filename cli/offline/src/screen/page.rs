@@ -14,7 +14,7 @@ use axum::http::{StatusCode, header};
 use axum::middleware::from_fn_with_state;
 use axum::response::{Html, IntoResponse as _, Redirect, Response};
 use axum::routing::get;
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 use comity_import::spreadsheet::parse_map;
 use comity_import::{ImportError, ensure_text};
 use comity_screen::html::{self, FormPage, ReportLinks};

@@ -44,7 +44,7 @@ fn published_with_history() -> (TempDir, History) {
     history.decide(member("DE"), Motion::Delist { entry: annulled, ground: Ground::MistakenIdentity });
     let (home, genesis) = (tempfile::tempdir().unwrap(), &history.federation.genesis);
     republish(&home, &history);
-    fs::write(home.path().join("genesis.json"), comity_core::canonical::to_vec(genesis.document())).unwrap();
+    fs::write(home.path().join("genesis.json"), comity_core::values::canonical::to_vec(genesis.document())).unwrap();
     (home, history)
 }
 

@@ -1,8 +1,8 @@
 //! Dates as each language writes them.
 
 use comity_core::Timestamp;
-use comity_core::edtf::{DateRange, PartialDate};
 use comity_core::list::entry_graph::Period;
+use comity_core::values::edtf::{DateRange, PartialDate};
 
 use super::words::Language;
 use crate::ftm;

@@ -1,10 +1,10 @@
 //! The page of a listed entry: its status, the reasons, who it is, the measures, who decided, and where to write.
 
 use askama::Template;
-use comity_core::edtf::DateRange;
 use comity_core::list::consolidated_text::{Detail, MergedDetail};
 use comity_core::list::export::PublicEntry;
 use comity_core::subjects::subject::{Name, NameKind, NameQuality, Subject, SubjectKind};
+use comity_core::values::edtf::DateRange;
 use unicode_script::{Script, UnicodeScript as _};
 
 use super::contact::{Addressee, addressees};

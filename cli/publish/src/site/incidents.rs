@@ -2,12 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::edtf::DateRange;
 use comity_core::list::EntryId;
 use comity_core::list::export::{PublicEntry, PublishedStatus};
 use comity_core::records::proposal::IncidentMention;
 use comity_core::subjects::attack;
 use comity_core::subjects::subject::CountryCode;
+use comity_core::values::edtf::DateRange;
 
 use super::words::Language;
 use crate::proven::Proven;

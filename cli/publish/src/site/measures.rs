@@ -1,8 +1,8 @@
 //! The states' measures on the page of an entry.
 
-use comity_core::edtf::{DateRange, PartialDate};
 use comity_core::list::export::PublicEntry;
 use comity_core::list::{Measure, MeasureStanding};
+use comity_core::values::edtf::{DateRange, PartialDate};
 use comity_core::{MemberId, Timestamp};
 
 use super::dates::{day_after, day_of, first_day, last_day};

@@ -145,7 +145,7 @@ mod tests {
             Language::ALL.iter().map(|language| language.named(sort, code)).collect::<Option<String>>()
         };
         let all: String = SHARED_NAMES.lines().filter_map(names).collect();
-        let sha256 = comity_core::canonical::Hex32(comity_core::sha256(all.as_bytes()));
+        let sha256 = comity_core::values::canonical::Hex32(comity_core::sha256(all.as_bytes()));
         assert_eq!(sha256.to_string(), "3351654048a1cbc4dccf2bdf589aeb2cfbb3866a6bb78ced13d6075e65e51d51");
     }
 

@@ -1,9 +1,9 @@
 //! The list as a workbook in one language. The first sheet says what it is and how old. Sheets have fixed headers, filters and real dates.
 
 use comity_core::MemberId;
-use comity_core::edtf::PartialDate;
 use comity_core::list::Measure;
 use comity_core::list::export::{PublicEntry, PublishedStatus};
+use comity_core::values::edtf::PartialDate;
 use comity_design::StateTable;
 
 use super::entry::{NameRow, address, identifier};

@@ -6,11 +6,11 @@ use std::path::Path;
 use std::process::Command;
 
 use calamine::{Data, DataType as _, Reader as _, Xlsx, open_workbook};
-use comity_core::canonical::Hex32;
 use comity_core::list::export::Known;
 use comity_core::list::{EntryId, Ground};
 use comity_core::members::contact::Contact;
 use comity_core::testing::{Depth, Federation, History, Say, member};
+use comity_core::values::canonical::Hex32;
 use comity_publish::{
     FollowedFolder, FollowedList, How, KnownFolder, Made, Pages, PublishError, publish, publish_after,
 };

@@ -5,7 +5,7 @@ use std::fs::{self, File};
 use std::io::BufReader;
 use std::path::{Path, PathBuf};
 
-use comity_core::canonical;
+use comity_core::values::canonical;
 
 use super::lines::{CustomerLine, Run};
 use super::reader::next_line;

@@ -5,7 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::Timestamp;
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 use comity_names::Verdict;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};

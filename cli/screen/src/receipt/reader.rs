@@ -7,7 +7,7 @@ use std::fs::File;
 use std::io::{self, BufRead as _, BufReader, Read as _, Seek as _};
 use std::path::Path;
 
-use comity_core::canonical;
+use comity_core::values::canonical;
 use comity_names::MATCHER_VERSION;
 
 use super::lines::{CustomerLine, EndLine, FORMAT, Run, Seal};

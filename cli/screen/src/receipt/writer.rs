@@ -5,9 +5,10 @@ use std::fs;
 use std::io::{self, BufWriter, Write as _};
 use std::path::{Path, PathBuf};
 
-use comity_core::canonical::Hex32;
+use comity_core::Timestamp;
 use comity_core::members::calendar::days_after;
-use comity_core::{Timestamp, canonical};
+use comity_core::values::canonical;
+use comity_core::values::canonical::Hex32;
 use comity_names::{MATCHER_VERSION, Verdict};
 use comity_system::file::{NewFile, ORDINARY};
 use serde::Serialize;

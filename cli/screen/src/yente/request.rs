@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::edtf::PartialDate;
+use comity_core::values::edtf::PartialDate;
 use serde_json::{Map, Value};
 
 use super::datasets::list_of;

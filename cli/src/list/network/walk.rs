@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use comity_core::edtf::DateRange;
 use comity_core::list::EntryId;
 use comity_core::list::entry_graph::{End, EndStatus, EntryGraph, Held, Tie, ties_on_or_all};
+use comity_core::values::edtf::DateRange;
 use comity_offline::page::one_line;
 use serde::Serialize;
 

@@ -3,8 +3,8 @@
 
 use std::path::{Path, PathBuf};
 
-use comity_core::canonical::{self, Hex32};
 use comity_core::members::genesis::Genesis;
+use comity_core::values::canonical::{self, Hex32};
 use comity_system::file::{read_bounded, write_whole};
 use serde::Serialize;
 use serde::de::DeserializeOwned;

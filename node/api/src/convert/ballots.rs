@@ -78,7 +78,7 @@ pub(crate) fn ballot(view: BallotView, whole: bool) -> v1::Ballot {
         public_part: if whole { view.text } else { Vec::new() },
         kind: b.motion.shown_kind().to_owned(),
         motion: b.motion.to_string(),
-        motion_json: if whole { comity_core::canonical::to_vec(&b.motion) } else { Vec::new() },
+        motion_json: if whole { comity_core::values::canonical::to_vec(&b.motion) } else { Vec::new() },
         outcome: outcome.as_ref().map(ToString::to_string).unwrap_or_default(),
         outcome_code: outcome.as_ref().map(code),
         silence: b.silence().map(|s| silence(s, &b.electorate)),

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use comity_app::{BatchDecision, ItemView, ToSign};
 use comity_core::FieldProblem;
 use comity_core::approvals::approval::{CautionCode, ItemState, LeftOut};
-use comity_core::code::RawCode;
 use comity_core::signatures::dsse::EnvelopeSignature;
+use comity_core::values::code::RawCode;
 use comity_proto::v1;
 use tonic::Status;
 

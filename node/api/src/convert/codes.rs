@@ -2,7 +2,7 @@
 
 use std::fmt::Display;
 
-use comity_core::code::{Code, RawCode};
+use comity_core::values::code::{Code, RawCode};
 use comity_proto::v1;
 
 pub(crate) fn code(message: &impl Code) -> v1::Code {

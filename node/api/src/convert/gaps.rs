@@ -10,7 +10,8 @@ use comity_app::{
 use comity_core::official::gaps::{Gap, GivenParts};
 use comity_core::official::scope::{Preview, RulePreview};
 use comity_core::records::marking::Marking;
-use comity_core::{FieldProblem, Violations, canonical};
+use comity_core::values::canonical;
+use comity_core::{FieldProblem, Violations};
 use comity_names::NameSearch;
 use comity_proto::v1;
 use tonic::Status;

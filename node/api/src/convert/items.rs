@@ -1,8 +1,8 @@
 //! Items of pages and their proofs.
 
 use comity_core::FieldProblem;
-use comity_core::canonical::Hex32;
 use comity_core::sharing::view::{PAGE_MAX_ITEMS, ProvenItem, SealedItem};
+use comity_core::values::canonical::Hex32;
 use comity_proto::v1;
 use tonic::Status;
 

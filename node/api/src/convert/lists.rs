@@ -2,9 +2,9 @@
 
 use comity_app::{EntryView, ListView, PublicationView, Quorum};
 use comity_core::audit::access::AccessedResource;
-use comity_core::edtf::PartialDate;
 use comity_core::list::{AttachedMeasure, EntryStatus, Measure};
 use comity_core::subjects::subject::Slug;
+use comity_core::values::edtf::PartialDate;
 use comity_core::{FieldProblem, Violations};
 use comity_proto::v1;
 use tonic::Status;

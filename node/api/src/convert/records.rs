@@ -111,7 +111,7 @@ pub(crate) fn record_because(shown: ShownRecord, because: Vec<String>, scope: &A
     };
     match shown.origin {
         Origin::Own(own) => v1::Record {
-            marking: comity_core::canonical::to_vec(&shown.marking),
+            marking: comity_core::values::canonical::to_vec(&shown.marking),
             author: own.author.to_string(),
             create_time: time(own.created),
             update_time: time(own.updated),

@@ -1,8 +1,9 @@
 //! The request and the result of a screening.
 
 use comity_app::{Screened, ScreenedHit};
+use comity_core::FieldProblem;
 use comity_core::subjects::subject::{CountryCode, Subject};
-use comity_core::{FieldProblem, canonical};
+use comity_core::values::canonical;
 use comity_names::{Customer, NotChecked, Screener, Verdict};
 use comity_proto::v1;
 use tonic::Status;

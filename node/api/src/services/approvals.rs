@@ -10,10 +10,10 @@ use comity_core::approvals::action::{Action, PolicyAction, RecallAction, TakeBac
 use comity_core::approvals::approval::{ApprovalId, ApprovalKind};
 use comity_core::approvals::outcome::Outcome;
 use comity_core::audit::access::AccessedResource;
-use comity_core::canonical;
-use comity_core::code::Code as _;
 use comity_core::list::Motion;
 use comity_core::sharing::release_preview::ReleasePreview;
+use comity_core::values::canonical;
+use comity_core::values::code::Code as _;
 use comity_proto::v1;
 use tokio::sync::oneshot;
 use tonic::{Request, Response, Status};

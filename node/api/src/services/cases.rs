@@ -3,9 +3,9 @@
 use comity_app::{NewsFilter, NewsLine};
 use comity_core::Cause;
 use comity_core::audit::access::{AccessedResource, NOTHING_SHOWN};
-use comity_core::code::{Code as _, RawCode};
 use comity_core::list::CaseId;
 use comity_core::messages::news::NewsKind;
+use comity_core::values::code::{Code as _, RawCode};
 use comity_proto::v1;
 use tonic::{Request, Response, Status};
 

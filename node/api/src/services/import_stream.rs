@@ -1,7 +1,7 @@
 //! An official list as it comes in, message by message.
 
 use comity_app::{ImportOptions, ListImport, Node};
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 use comity_core::{FieldProblem, SpiffeId, sha256};
 use comity_proto::v1;
 use comity_store::official::Imported;

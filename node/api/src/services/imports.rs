@@ -6,11 +6,11 @@ use std::sync::Arc;
 
 use comity_app::{CallStart, Node, SNAPSHOTS_MAX};
 use comity_core::audit::access::AccessedResource;
-use comity_core::canonical;
 use comity_core::list::EntryId;
 use comity_core::members::pins::{NotAdmitted, Restriction};
 use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::{Slug, SourceRecord};
+use comity_core::values::canonical;
 use comity_proto::v1;
 use comity_store::official::{Change, ListSettings};
 use futures::stream::once;

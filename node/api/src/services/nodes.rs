@@ -4,10 +4,10 @@ use std::sync::Arc;
 
 use comity_app::{Node, ServingState, Unanswered};
 use comity_core::audit::access::AccessedResource;
-use comity_core::code::Code as _;
 use comity_core::messages::disk_usage::DiskUsage;
 use comity_core::messages::warning::Warning;
 use comity_core::records::document::DocumentVersion;
+use comity_core::values::code::Code as _;
 use comity_core::{FieldProblem, Role, Timestamp};
 use comity_proto::v1;
 use tonic::{Request, Response, Status};

@@ -8,7 +8,8 @@ use comity_core::approvals::approval::ApprovalId;
 use comity_core::audit::access::AccessedResource;
 use comity_core::list::EntryId;
 use comity_core::messages::task::{TaskKind, Tick};
-use comity_core::{Cause, FieldProblem, MemberId, RecordId, SpiffeId, canonical};
+use comity_core::values::canonical;
+use comity_core::{Cause, FieldProblem, MemberId, RecordId, SpiffeId};
 use comity_proto::v1;
 use tonic::{Request, Response, Status};
 

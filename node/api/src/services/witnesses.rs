@@ -4,8 +4,8 @@ use comity_app::{Cosigning, OfferedHead, Witnessing};
 use comity_core::FieldProblem;
 use comity_core::audit::access::AccessLeaf;
 use comity_core::audit::access::witness::{OPENINGS_MAX, Opening};
-use comity_core::canonical::Hex32;
 use comity_core::signatures::checkpoint::SignedCheckpoint;
+use comity_core::values::canonical::Hex32;
 use comity_proto::v1;
 use tonic::{Request, Response, Status};
 

@@ -1,7 +1,7 @@
 //! Shortens errors to fit into response headers. Clients accept 8 KiB; with more they drop the connection and get no
 //! error text.
 
-use comity_core::code::Code as _;
+use comity_core::values::code::Code as _;
 use comity_core::{FieldViolation, Violations};
 
 /// The limit for the encoded message. The details contain it a second time.

@@ -5,8 +5,8 @@ use std::ops::Range;
 use std::time::Duration;
 
 use comity_core::audit::access::{AccessLeaf, AccessRecord};
-use comity_core::canonical::Hex32;
 use comity_core::signatures::checkpoint::SignedCheckpoint;
+use comity_core::values::canonical::Hex32;
 use comity_store::access_log::{AccessFilter, Order, StoredLeaf};
 use futures::Stream;
 use futures::stream::try_unfold;

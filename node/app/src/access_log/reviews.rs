@@ -3,8 +3,9 @@
 use comity_core::audit::access::review::{REVIEW, Review, SIGNED_OFF, SignOff};
 use comity_core::audit::access::{AccessRecord, AccessedResource};
 use comity_core::messages::reason::Reason;
-use comity_core::quarter::Quarter;
-use comity_core::{FieldProblem, SpiffeId, Timestamp, Violations, canonical};
+use comity_core::values::canonical;
+use comity_core::values::quarter::Quarter;
+use comity_core::{FieldProblem, SpiffeId, Timestamp, Violations};
 use comity_store::metadata::StoreMetadata;
 
 use crate::access_log::AccessLog;
@@ -109,7 +110,7 @@ async fn last_in(notes: &StoreMetadata) -> Result<Option<SignOff>, AppError> {
 
 #[cfg(test)]
 mod tests {
-    use comity_core::canonical::Hex32;
+    use comity_core::values::canonical::Hex32;
 
     use super::*;
     use crate::test_node::{TestNode, operator};

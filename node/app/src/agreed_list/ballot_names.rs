@@ -3,10 +3,10 @@
 use std::collections::{HashMap, HashSet};
 
 use comity_consensus::Consensus;
-use comity_core::canonical::Hex32;
 use comity_core::list::BallotId;
 use comity_core::official::same_subject::{NameBearers, NameForms};
 use comity_core::records::proposal::PublicPart;
+use comity_core::values::canonical::Hex32;
 use tokio::sync::Mutex;
 
 use crate::error::InternalError;

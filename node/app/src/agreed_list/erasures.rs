@@ -3,10 +3,10 @@
 use std::time::Duration;
 
 use comity_core::approvals::approval::CautionCode;
-use comity_core::canonical::Hex32;
 use comity_core::list::{EntryStatus, Motion};
 use comity_core::records::proposal::PublicPart;
 use comity_core::records::proposal::lost::Parts;
+use comity_core::values::canonical::Hex32;
 use comity_core::{FieldProblem, Violations};
 use tokio_util::sync::CancellationToken;
 

@@ -6,10 +6,10 @@ mod evidence;
 use std::time::Duration;
 
 use comity_consensus::cosign::{Agreed, Heads};
-use comity_core::canonical;
 use comity_core::list::export::{ExportedPublication, ExportedText, ListExport, escape_into};
 use comity_core::list::{Authority, Publication, SEGMENT_COMMANDS};
 use comity_core::signatures::checkpoint::SignedCheckpoint;
+use comity_core::values::canonical;
 use futures::Stream;
 use futures::stream::try_unfold;
 use tokio::sync::OwnedSemaphorePermit;

@@ -4,12 +4,12 @@ use std::collections::HashMap;
 use std::sync::{Arc, OnceLock};
 
 use comity_consensus::Consensus;
-use comity_core::canonical::Hex32;
 use comity_core::list::consolidated_text::Lineage;
 use comity_core::list::{Entry, EntryId, EntryStatus, ListState, Mergers};
 use comity_core::official::same_subject::{Decision, Profile};
 use comity_core::records::proposal::PublicPart;
 use comity_core::subjects::subject::{SourceRecord, Subject};
+use comity_core::values::canonical::Hex32;
 use comity_names::NameIndex;
 use tokio::sync::Mutex;
 

@@ -4,12 +4,12 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use comity_consensus::Consensus;
-use comity_core::canonical::Hex32;
 use comity_core::list::entry_graph::{EntryGraph, LinkTargetStatus, LinkedText};
 use comity_core::list::{Entry, EntryId, EntryStatus, ListState};
 use comity_core::official::same_subject::{NameBearers, NameForms};
 use comity_core::records::proposal::{IncidentMention, PublicPart};
 use comity_core::subjects::attack::KnownAttacks;
+use comity_core::values::canonical::Hex32;
 use tokio::sync::Mutex;
 
 use crate::error::InternalError;

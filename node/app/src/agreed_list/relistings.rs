@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeSet, HashMap};
 
-use comity_core::canonical::{self, Hex32};
 use comity_core::list::{EntryId, PublicText};
 use comity_core::official::same_subject::Profile;
 use comity_core::records::proposal::PublicPart;
 use comity_core::subjects::subject::Subject;
+use comity_core::values::canonical::{self, Hex32};
 use comity_store::notes::{NoteKind, StoredNote};
 
 use crate::agreed_list::AgreedList;

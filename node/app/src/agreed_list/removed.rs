@@ -1,10 +1,10 @@
 //! What amendments have removed from an entry. Before a text is erased, the node notes keyed digests of that.
 
-use comity_core::canonical::{self, Hex32};
 use comity_core::list::EntryId;
 use comity_core::list::entry_graph::EntryGraph;
 use comity_core::official::gaps::{Removed, RemovedDigests};
 use comity_core::records::proposal::PublicPart;
+use comity_core::values::canonical::{self, Hex32};
 use comity_store::notes::{NoteKind, StoredNote};
 
 use crate::agreed_list::AgreedList;

@@ -1,9 +1,9 @@
 //! Keeps digests of each annulled subject, so that nobody relists it unnoticed.
 
-use comity_core::canonical;
 use comity_core::list::{EntryId, PublicText};
 use comity_core::official::same_subject::{SubjectDigests, SuppressionList};
 use comity_core::records::proposal::PublicPart;
+use comity_core::values::canonical;
 use comity_store::notes::{NoteKind, StoredNote};
 
 use crate::agreed_list::AgreedList;

@@ -1,10 +1,10 @@
 //! Describes an action in separate fields, so that a client can show it in any language.
 
 use comity_core::approvals::action::{Act, Action};
-use comity_core::canonical::Hex32;
 use comity_core::list::entry_of_proposal;
 use comity_core::records::document::{Document, Purpose};
 use comity_core::records::proposal::PublicPart;
+use comity_core::values::canonical::Hex32;
 
 use crate::approvals::Approvals;
 use crate::approvals::annulled::is_about_annulled;

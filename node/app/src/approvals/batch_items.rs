@@ -10,7 +10,8 @@ use comity_core::audit::access::AccessedResource;
 use comity_core::list::tabled_together::BallotClass;
 use comity_core::list::{Consequence, Motion};
 use comity_core::records::document::Document;
-use comity_core::{FieldProblem, Marking, SpiffeId, Violations, canonical};
+use comity_core::values::canonical;
+use comity_core::{FieldProblem, Marking, SpiffeId, Violations};
 use comity_store::approvals::{ApprovalState, StoredOutcome};
 
 use crate::approvals::Approvals;

@@ -3,13 +3,13 @@ use std::collections::BTreeMap;
 use comity_core::approvals::action::CommandAction;
 use comity_core::approvals::approval::{BatchCounts, CautionCode, Details, ItemState};
 use comity_core::approvals::outcome::Outcome;
-use comity_core::canonical::Hex32;
-use comity_core::code::Code as _;
 use comity_core::list::tabled_together::BallotClass;
 use comity_core::list::{BallotOutcome, Choice, Consequence, EntryId, Measure};
 use comity_core::records::marking::Caveat;
 use comity_core::records::proposal::Proposal;
 use comity_core::testing::proposal_id;
+use comity_core::values::canonical::Hex32;
+use comity_core::values::code::Code as _;
 use comity_core::{FieldProblem, RecordId, RecordKind, SpiffeId};
 use comity_store::approvals::ApprovalState;
 use comity_store::records::RecordState;
@@ -338,7 +338,7 @@ async fn a_set_is_not_approved_blindly_by_its_author_or_with_wrong_numbers() {
     for numbers in [&[0][..], &[3], &[1, 2]] {
         assert_eq!(refused(approver(), Decided::YesToSet(striking(numbers))).await, Reason::FieldInvalid);
     }
-    let key = comity_core::canonical::Hex32([0; 32]);
+    let key = comity_core::values::canonical::Hex32([0; 32]);
     let stale =
         node.approvals.decide_as_seen((&approver(), key), &id, Decided::YesToSet(striking(&[])), Some("other")).await;
     assert_eq!(stale.unwrap_err().reason(), Reason::ApprovalChanged);

@@ -3,8 +3,8 @@
 use comity_core::RecordId;
 use comity_core::approvals::action::Action;
 use comity_core::approvals::approval::{CautionCode, Details};
-use comity_core::canonical::{self, Hex32};
 use comity_core::messages::reason::Reason;
+use comity_core::values::canonical::{self, Hex32};
 
 use crate::approvals::view::ApprovalView;
 use crate::error::AppError;
@@ -57,9 +57,9 @@ fn unseen(record: RecordId, why: &str) -> Result<(), AppError> {
 #[cfg(test)]
 mod tests {
     use comity_core::RecordKind;
-    use comity_core::code::Code as _;
     use comity_core::records::conditions::ConditionChange::{Add, Remove};
     use comity_core::testing::member;
+    use comity_core::values::code::Code as _;
     use serde_json::json;
 
     use super::*;

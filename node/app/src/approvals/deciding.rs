@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use comity_core::approvals::action::{Action, PolicyAction};
 use comity_core::approvals::outcome::Outcome;
-use comity_core::canonical::Hex32;
 use comity_core::messages::reason::Reason;
+use comity_core::values::canonical::Hex32;
 use comity_core::{FieldProblem, SpiffeId, Violations};
 use comity_store::approvals::{ApprovalError, ApprovalState};
 

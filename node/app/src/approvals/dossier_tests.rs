@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use comity_core::approvals::action::{Action, RecordAction};
 use comity_core::audit::access::{AccessRecord, DeclaredLoss};
-use comity_core::canonical::Hex32;
 use comity_core::list::EntryId;
 use comity_core::messages::reason::Reason;
 use comity_core::messages::task::Tick;
@@ -12,6 +11,7 @@ use comity_core::personal_data::erasure::ErasureObstacle;
 use comity_core::records::document::IntendedUse;
 use comity_core::sharing::dossier::{Addressee, DossierChange, WhyOmitted};
 use comity_core::testing::member;
+use comity_core::values::canonical::Hex32;
 use comity_core::{RecordId, RecordKind, SpiffeId, VersionId};
 use serde_json::json;
 

@@ -194,7 +194,7 @@ impl Approvals {
 
     /// Comes after the action has been committed.
     async fn store_action_as_shown(&self, view: &ApprovalView) -> Result<(), AppError> {
-        let payload = comity_core::canonical::to_vec(&view.action);
+        let payload = comity_core::values::canonical::to_vec(&view.action);
         let stored = self.store.approvals().replace_payload(&view.approval.id, payload).await;
         stored.map_err(|error| AppError::from(InternalError::Store(error)).unsettled())
     }

@@ -60,9 +60,9 @@ impl Approvals {
 
 #[cfg(test)]
 mod tests {
-    use comity_core::canonical::Hex32;
     use comity_core::messages::reason::Reason;
     use comity_core::testing::member;
+    use comity_core::values::canonical::Hex32;
 
     use super::*;
     use crate::test_node::{TestNode, operator};

@@ -176,7 +176,7 @@ impl Approvals {
             kind: about.kind,
             author,
             author_chain: chain.to_owned(),
-            payload: comity_core::canonical::to_vec(&action),
+            payload: comity_core::values::canonical::to_vec(&action),
             summary,
             resource: about.resource,
             resource_version: version,

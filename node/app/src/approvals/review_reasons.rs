@@ -8,11 +8,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::approvals::action::{Action, RecallAction};
 use comity_core::approvals::outcome::Outcome;
-use comity_core::canonical::Hex32;
-use comity_core::code::Code as _;
 use comity_core::list::{Case, CaseId, EntryId};
 use comity_core::records::document::LinkTarget;
 use comity_core::records::marking::Compartment;
+use comity_core::values::canonical::Hex32;
+use comity_core::values::code::Code as _;
 use comity_core::{FieldProblem, Marking, RecordKind, SpiffeId, Tier, Timestamp, Violations};
 use comity_store::approvals::Approval;
 use comity_store::notes::{NoteKind, StoredNote};

@@ -1,9 +1,9 @@
 //! The moment for which an approval is shown, and the text that its entry had then.
 
 use comity_core::approvals::action::Action;
-use comity_core::canonical::Hex32;
 use comity_core::list::{Authority, Entry, ListState, Publication, PublishedEvent};
 use comity_core::records::proposal::Proposal;
+use comity_core::values::canonical::Hex32;
 use comity_core::{RecordId, Timestamp, VersionId};
 use comity_store::approvals::Approval;
 

@@ -13,11 +13,11 @@ use comity_core::RecordId;
 use comity_core::approvals::action::CommandAction;
 use comity_core::approvals::approval::Details;
 use comity_core::approvals::outcome::Outcome;
-use comity_core::canonical::{self, Hex32};
-use comity_core::code::Code as _;
 use comity_core::list::{Choice, Refusal};
 use comity_core::messages::reason::Reason;
 use comity_core::testing::{command_id, member};
+use comity_core::values::canonical::{self, Hex32};
+use comity_core::values::code::Code as _;
 use comity_store::approvals::ApprovalState;
 
 use super::*;

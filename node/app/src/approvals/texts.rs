@@ -6,7 +6,8 @@ use comity_core::approvals::action::{Action, RecallAction};
 use comity_core::approvals::approval::ApprovalKind;
 use comity_core::personal_data::erasure::ErasureResidue;
 use comity_core::personal_data::holdings::{Place, Searched};
-use comity_core::{Marking, RecordId, SpiffeId, canonical};
+use comity_core::values::canonical;
+use comity_core::{Marking, RecordId, SpiffeId};
 use comity_store::approvals::Approval;
 
 use crate::approvals::{Approvals, ROWS_PER_PAGE};

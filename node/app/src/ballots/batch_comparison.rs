@@ -6,10 +6,10 @@ use std::sync::Arc;
 use comity_core::approvals::action::{BatchAction, CommandAction};
 use comity_core::approvals::approval::{CautionCode, ItemState};
 use comity_core::approvals::usual_marking::UsualMarking;
-use comity_core::canonical::{self, Hex32};
 use comity_core::list::{Ballot, BallotId, EntryId, ListState, Motion};
 use comity_core::official::same_subject::Profile;
 use comity_core::records::proposal::PublicPart;
+use comity_core::values::canonical::{self, Hex32};
 use comity_core::{RecordId, VersionId, sha256};
 
 use crate::agreed_list::EntriesAmong;

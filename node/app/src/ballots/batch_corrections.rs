@@ -1,9 +1,9 @@
 //! Requests for a set that takes something back: withdrawals of ballots, or ends of measures.
 
 use comity_core::approvals::action::CommandAction;
-use comity_core::edtf::PartialDate;
 use comity_core::list::tabled_together::BallotClass;
 use comity_core::list::{EntryId, MeasureId};
+use comity_core::values::edtf::PartialDate;
 use comity_core::{RecordId, SpiffeId};
 
 use crate::ballots::Ballots;

@@ -3,7 +3,8 @@
 use comity_core::approvals::action::CommandAction;
 use comity_core::list::tabled_together::BallotClass;
 use comity_core::list::{EntryId, Ground, Motion, Statement};
-use comity_core::{FieldProblem, SpiffeId, Violations, canonical};
+use comity_core::values::canonical;
+use comity_core::{FieldProblem, SpiffeId, Violations};
 
 use crate::ballots::Ballots;
 use crate::ballots::batch_requests::AskedSet;

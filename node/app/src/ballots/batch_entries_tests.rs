@@ -2,12 +2,12 @@
 
 use comity_core::RecordKind;
 use comity_core::approvals::approval::{BatchCounts, CautionCode, ItemState};
-use comity_core::canonical::Hex32;
 use comity_core::list::tabled_together::BallotClass;
 use comity_core::list::{Choice, Consequence, EntryId, Ground, Measure, Motion};
 use comity_core::messages::reason::Reason;
 use comity_core::records::proposal::{Proposal, PublicPart};
 use comity_core::sha256;
+use comity_core::values::canonical::Hex32;
 use serde_json::json;
 
 use crate::approvals::batch_items::{ItemQuery, ItemView};
@@ -37,7 +37,8 @@ async fn listed() -> (TestNode, Vec<EntryId>) {
 }
 
 async fn delist(node: &TestNode, entry: &EntryId) {
-    let motion = comity_core::canonical::to_vec(&Motion::Delist { entry: entry.clone(), ground: Ground::Death });
+    let motion =
+        comity_core::values::canonical::to_vec(&Motion::Delist { entry: entry.clone(), ground: Ground::Death });
     adopt(node, node.ballots.request_motion(&operator(), &motion, "He died.".into()).await.unwrap()).await;
 }
 
@@ -85,7 +86,7 @@ async fn delistings_are_tabled_and_answered_together_and_never_with_listings() {
     assert_eq!(done.set.unwrap().counts, BatchCounts { items: 4, done: 2, not_done: 1, struck: 1 });
 
     let annul = Motion::Delist { entry: entries[1].clone(), ground: Ground::CourtAnnulment };
-    let annul = comity_core::canonical::to_vec(&annul);
+    let annul = comity_core::values::canonical::to_vec(&annul);
     node.approve(node.ballots.request_motion(&author, &annul, "A judgment.".into()).await.unwrap()).await;
     node.approve(node.ballots.request_tabling(&author, node.draft().await.id, None, None).await.unwrap()).await;
     let open =
@@ -109,7 +110,7 @@ async fn an_amendment_that_was_made_from_an_earlier_text_is_refused() {
         serde_json::from_str(r#"{"tier":"official"}"#).unwrap(),
     );
     let target = DraftTarget::New { key: "k".into(), amends: Some((entries[1].clone(), Hex32(sha256(&text)))) };
-    let write = DraftWrite { target, document: comity_core::canonical::to_vec(&proposal) };
+    let write = DraftWrite { target, document: comity_core::values::canonical::to_vec(&proposal) };
     let check = async || node.records.save_drafts(&operator(), vec![write.clone()], true).await.unwrap().0.remove(0);
     assert!(matches!(check().await, DraftWritten::Valid));
     tabled(&node, "DAHAN, Karim Omar", Some(entries[1].clone())).await;

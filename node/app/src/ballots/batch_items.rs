@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, HashMap};
 
 use comity_core::approvals::action::{BatchAction, CommandAction};
 use comity_core::approvals::approval::ItemState;
-use comity_core::canonical::Hex32;
 use comity_core::list::{Ballot, Entry, EntryId, ListState, PublicText};
 use comity_core::messages::reason::Reason;
 use comity_core::records::proposal::{Proposal, PublicPart};
 use comity_core::sharing::view::Views;
+use comity_core::values::canonical::Hex32;
 use comity_core::{RecordId, SpiffeId};
 use comity_store::records::StoredRecord;
 

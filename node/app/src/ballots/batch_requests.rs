@@ -8,7 +8,8 @@ use comity_core::list::tabled_together::BallotClass;
 use comity_core::list::{Ballot, Choice, EntryId, Measure, MeasureId, Refusal};
 use comity_core::messages::reason::Reason;
 use comity_core::sharing::view::Views;
-use comity_core::{FieldProblem, RecordId, SpiffeId, VersionId, Violations, canonical, counted};
+use comity_core::values::canonical;
+use comity_core::{FieldProblem, RecordId, SpiffeId, VersionId, Violations, counted};
 use comity_store::records::StoredRecord;
 
 use crate::action::ApprovalRequest;

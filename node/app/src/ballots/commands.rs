@@ -1,7 +1,6 @@
 //! The only place where an action becomes a command, so that the same command is shown, signed and submitted.
 
 use comity_core::approvals::action::{CommandAction, KeySignature};
-use comity_core::canonical::Hex32;
 use comity_core::list::{
     Accepted, AttachMeasure, Command, CommandId, EndMeasure, EntryId, ExtendHold, Hold, LiftHold, Motion, Object,
     PublicText, Refusal, Review, Statement, Submission, Table, Vote, Withdraw, check_submission,
@@ -10,6 +9,7 @@ use comity_core::messages::reason::Reason;
 use comity_core::records::document::DocumentVersion;
 use comity_core::sharing::view::{Views, commitment};
 use comity_core::signatures::dsse::{Envelope, EnvelopeSignature, pre_authentication_encoding};
+use comity_core::values::canonical::Hex32;
 use comity_core::{FieldProblem, KeyId, VersionId, Violations, sha256};
 use comity_store::records::StoredRecord;
 
@@ -71,7 +71,7 @@ impl Ballots {
                 return self.prepare_tabling(&row, views.get(&proposal), version, amends, (command_id, salt));
             }
             CommandAction::Motion { motion, statement, command_id, salt } => {
-                let text = PublicText { salt, bytes: comity_core::canonical::to_vec(&Statement { statement }) };
+                let text = PublicText { salt, bytes: comity_core::values::canonical::to_vec(&Statement { statement }) };
                 return Ok(self.tabling(motion, (text, DocumentVersion::FIRST), Vec::new(), command_id));
             }
             CommandAction::Keys { payload_type, payload, signatures } => {
@@ -120,7 +120,7 @@ impl Ballots {
         let views = views.filter(|views| views.version == version && row.version == version);
         let views = views.ok_or_else(|| changed(row.id))?;
         let public_part = proposal_of(row)?.public_part();
-        let text = PublicText { salt, bytes: comity_core::canonical::to_vec(&public_part) };
+        let text = PublicText { salt, bytes: comity_core::values::canonical::to_vec(&public_part) };
         let commitments = commitments_to(views);
         Ok(self.tabling(motion_of(row.id, amends), (text, public_part.document_version()), commitments, command_id))
     }

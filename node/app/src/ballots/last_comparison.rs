@@ -3,7 +3,7 @@
 use std::sync::{Arc, Mutex, PoisonError};
 
 use comity_core::approvals::usual_marking::UsualMarking;
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 
 use crate::ballots::duplicates::Duplicates;
 

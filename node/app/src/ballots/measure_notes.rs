@@ -2,9 +2,9 @@
 
 use comity_core::approvals::action::CommandAction;
 use comity_core::approvals::approval::CautionCode;
-use comity_core::edtf::PartialDate;
 use comity_core::list::{CommandId, EntryId, MeasureId};
 use comity_core::messages::reason::Reason;
+use comity_core::values::edtf::PartialDate;
 use comity_store::notes::NoteKind;
 use serde::{Deserialize, Serialize};
 

@@ -1,8 +1,8 @@
 //! Measures and reviews: this member's own facts about an entry, which no ballot decides.
 
 use comity_core::approvals::action::CommandAction;
-use comity_core::edtf::{DateRange, PartialDate};
 use comity_core::list::{EntryId, ListState, Measure, MeasureId};
+use comity_core::values::edtf::{DateRange, PartialDate};
 use comity_core::{FieldProblem, SpiffeId, Violations};
 
 use crate::action::ApprovalRequest;

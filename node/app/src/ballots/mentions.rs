@@ -2,13 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::canonical::Hex32;
 use comity_core::list::{
     Authority, BallotState, Case, CaseId, Entry, EntryId, Motion, PublicText, Publication, PublishedEvent,
 };
 use comity_core::official::same_subject::{Mention, NameDigests};
 use comity_core::records::proposal::PublicPart;
 use comity_core::sha256;
+use comity_core::values::canonical::Hex32;
 use comity_store::notes::NoteKind;
 use serde::{Deserialize, Serialize};
 

@@ -6,12 +6,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::approvals::approval::CautionCode;
-use comity_core::canonical::Hex32;
 use comity_core::list::consolidated_text::{Amendment, ConsolidatedText};
 use comity_core::list::{BallotId, EntryId, ListState, Mergers, Motion};
 use comity_core::messages::reason::Reason;
 use comity_core::records::proposal::PublicPart;
 use comity_core::records::proposal::lost::Parts;
+use comity_core::values::canonical::Hex32;
 
 use crate::ballots::Ballots;
 use crate::error::AppError;

@@ -23,13 +23,13 @@ impl Ballots {
         motion: &[u8],
         statement: String,
     ) -> Result<ApprovalRequest, AppError> {
-        let motion: Motion = comity_core::canonical::from_slice(motion)
+        let motion: Motion = comity_core::values::canonical::from_slice(motion)
             .map_err(|e| Violations::one(format!("motion_json.{}", e.path), FieldProblem::invalid(e.problem)))?;
         if motion.has_subject() {
             let problem = "a listing or an amendment comes from a proposal: table that";
             return Err(Violations::one("motion_json", FieldProblem::invalid(problem)).into());
         }
-        Statement::from_json(&comity_core::canonical::to_vec(&Statement { statement: statement.clone() }))?;
+        Statement::from_json(&comity_core::values::canonical::to_vec(&Statement { statement: statement.clone() }))?;
         if let Motion::Suspend { target } | Motion::Expel { target } = &motion
             && *target == self.members.member()
         {

@@ -1,7 +1,7 @@
 //! Finds the ballots that a request for a set names.
 
-use comity_core::canonical::Hex32;
 use comity_core::list::{Ballot, BallotId};
+use comity_core::values::canonical::Hex32;
 
 use crate::ballots::Ballots;
 use crate::error::{AppError, InternalError};

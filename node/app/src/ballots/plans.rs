@@ -2,10 +2,10 @@
 
 use comity_core::approvals::action::CommandAction;
 use comity_core::approvals::approval::CautionCode;
-use comity_core::canonical::Hex32;
 use comity_core::list::{Command, EntryId, Refusal};
 use comity_core::messages::reason::Reason;
 use comity_core::sharing::view::Views;
+use comity_core::values::canonical::Hex32;
 use comity_core::{Envelope, RecordId, SpiffeId, VersionId, sha256};
 use comity_store::records::StoredRecord;
 

@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use comity_core::approvals::action::CommandAction;
 use comity_core::approvals::approval::CautionCode;
-use comity_core::canonical::Hex32;
 use comity_core::list::{Ballot, BallotState, EntryId, ListState, Measure, Procedure, Statement, entry_of_ballot};
 use comity_core::official::same_subject::{KnownNames, Mention, NameForms};
 use comity_core::records::proposal::PublicPart;
+use comity_core::values::canonical::Hex32;
 use comity_core::{FieldProblem, Violations};
 
 use crate::ballots::batch_items::text_digests;

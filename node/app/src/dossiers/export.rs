@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::canonical::Hex32;
 use comity_core::list::export::ListDigest;
 use comity_core::list::{Authority, Entry, ListState, Publication, PublishedEvent, Statement};
 use comity_core::messages::reason::Reason;
 use comity_core::sharing::dossier::{Selection, WRITE_DAYS, has_expired};
+use comity_core::values::canonical::Hex32;
 use comity_core::{FieldProblem, SpiffeId, Timestamp, Violations};
 use comity_dossier::{Cover, Dossier, EntryFacts, Exhibit};
 use comity_store::approvals::{Approval, ApprovalState};

@@ -4,12 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::approvals::action::{Action, RecordAction};
 use comity_core::approvals::approval::ApprovalKind;
-use comity_core::canonical::{self, Hex32};
 use comity_core::list::EntryId;
 use comity_core::list::entry_graph::Tie;
 use comity_core::messages::reason::Reason;
 use comity_core::messages::task::Tick;
 use comity_core::sharing::dossier::{Addressee, DossierChange, Selection, WhyOmitted};
+use comity_core::values::canonical::{self, Hex32};
 use comity_core::{Marking, RecordId, SpiffeId, Timestamp, VersionId, sha256};
 use comity_dossier::{Change, Given, named_entries};
 use comity_store::approvals::Approval;

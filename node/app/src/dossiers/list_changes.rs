@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_consensus::Consensus;
-use comity_core::canonical::Hex32;
 use comity_core::list::{Authority, EntryId, ListState, Publication, PublishedEvent};
 use comity_core::members::genesis::Genesis;
+use comity_core::values::canonical::Hex32;
 use comity_dossier::{Change, Given, ListHistory};
 
 use crate::error::InternalError;

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use comity_core::audit::access::AccessedResource;
-use comity_core::canonical;
 use comity_core::sharing::no_access::NoAccess;
 use comity_core::sharing::release::ReleaseLevel;
 use comity_core::sharing::view::{Change, DiscoverView, LinksView, PageItem, PageStatement, ProvenItem, ViewName};
+use comity_core::values::canonical;
 use comity_core::{FieldProblem, MemberId, RecordId, Timestamp, Violations};
 use comity_policy::{Delivery, HeldCopy, PartyCopyState};
 use comity_store::outbox::{DeliveryCandidate, HeldDecisions, HeldRecord, PartyAccess};

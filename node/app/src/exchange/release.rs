@@ -11,11 +11,11 @@
 use std::collections::BTreeMap;
 
 use comity_core::audit::access::{AccessedResource, ExchangedPage};
-use comity_core::canonical::Hex32;
 use comity_core::sharing::no_access::NoAccess;
 use comity_core::sharing::release::{Party, PartyStatus, ReleaseLevel};
 use comity_core::sharing::view::{Change, PageItem, PageStatement, SealedItem, Views, sign_page};
 use comity_core::signatures::merkle;
+use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, RecordId};
 use comity_policy::Delivery;
 use comity_store::outbox::{Decided, DeliveryCandidate, ReleasedChange};

@@ -6,7 +6,8 @@ use comity_core::sharing::obstacle::Obstacle;
 use comity_core::sharing::release_preview::ReleasePreview;
 use comity_core::sharing::view::{Change, PageItem, ViewName};
 use comity_core::testing::member;
-use comity_core::{RecordId, RecordKind, canonical};
+use comity_core::values::canonical;
+use comity_core::{RecordId, RecordKind};
 use comity_store::access_log::AccessFilter;
 use serde_json::json;
 

@@ -52,7 +52,7 @@ impl Exchange {
     /// The store failed.
     #[boxed]
     pub async fn apply_equivalences(&self) -> Result<(), AppError> {
-        let digest = comity_core::canonical::Hex32(self.policies.equivalences.sha256()).to_string();
+        let digest = comity_core::values::canonical::Hex32(self.policies.equivalences.sha256()).to_string();
         let noted = self.store.metadata().get(EQUIVALENCES).await.map_err(InternalError::Store)?;
         if noted.as_ref() == Some(&digest) {
             return Ok(());

@@ -85,7 +85,7 @@ impl Expiries {
 
 #[cfg(test)]
 mod tests {
-    use comity_core::code::Code as _;
+    use comity_core::values::code::Code as _;
 
     use super::*;
 

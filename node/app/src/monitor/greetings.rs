@@ -268,7 +268,7 @@ enum WrongClock {
 mod tests {
     use std::sync::LazyLock;
 
-    use comity_core::code::Code as _;
+    use comity_core::values::code::Code as _;
 
     use super::*;
 

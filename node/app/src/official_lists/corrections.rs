@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::code::Code as _;
 use comity_core::official::gaps::{Gap, GapKind, Remedy};
+use comity_core::values::code::Code as _;
 
 /// The requested gaps, with the other halves of their corrections among the `open` ones. A gap can be returned twice.
 pub(super) fn with_corrections(open: &[Gap], requested: &[Gap]) -> Vec<Gap> {

@@ -7,7 +7,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use comity_core::list::EntryId;
 use comity_core::official::gaps::{Gap, GapId, GapKind, Report};
 use comity_core::subjects::subject::SourceRecord;
-use comity_core::{SpiffeId, Timestamp, Violations, canonical};
+use comity_core::values::canonical;
+use comity_core::{SpiffeId, Timestamp, Violations};
 use comity_store::notes::NoteKind;
 use comity_store::notes::gap_notes::GapNote;
 

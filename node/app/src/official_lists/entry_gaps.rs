@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
-use comity_core::canonical::Hex32;
 use comity_core::list::{BallotState, Entry, EntryId, EntryStatus, ListState, Mergers};
 use comity_core::official::gaps::{EntrySources, Gap, History, Listings, RecordText, Removed, VotedText, compare};
 use comity_core::records::proposal::PublicPart;
 use comity_core::subjects::subject::SourceRecord;
+use comity_core::values::canonical::Hex32;
 use comity_core::{RecordId, Timestamp};
 
 use crate::agreed_list::{EntriesAmong, EntryView};

@@ -4,9 +4,9 @@ use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 
 use comity_core::Timestamp;
-use comity_core::edtf::PartialDate;
 use comity_core::official::same_subject::{Decision, Group, Groups, Profile};
 use comity_core::official::scope::Scope;
+use comity_core::values::edtf::PartialDate;
 use comity_names::{IndexedList, NameIndex};
 use comity_store::official::Snapshot;
 

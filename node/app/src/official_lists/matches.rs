@@ -4,7 +4,8 @@
 
 use comity_core::official::same_subject::Decision;
 use comity_core::subjects::subject::SourceRecord;
-use comity_core::{SpiffeId, Timestamp, canonical};
+use comity_core::values::canonical;
+use comity_core::{SpiffeId, Timestamp};
 use comity_store::notes::{NoteKind, StoredNote};
 use serde::{Deserialize, Serialize};
 

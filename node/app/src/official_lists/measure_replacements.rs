@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 
 use comity_core::approvals::action::{BatchAction, CommandAction};
-use comity_core::edtf::PartialDate;
 use comity_core::list::{Entry, EntryId, Measure, MeasureId, MeasureStanding};
 use comity_core::official::gaps::{Gap, GapId, GapKind, GivenParts, History, MissingParts, Move, Pairing, cites};
+use comity_core::values::edtf::PartialDate;
 use comity_core::{MemberId, SpiffeId};
 
 use crate::action::Author;

@@ -2,7 +2,8 @@
 
 use comity_core::messages::reason::Reason;
 use comity_core::official::scope::Scope;
-use comity_core::{FieldProblem, SpiffeId, Violations, canonical};
+use comity_core::values::canonical;
+use comity_core::{FieldProblem, SpiffeId, Violations};
 use comity_store::notes::{NoteError, NoteKind, StoredNote};
 
 use crate::error::{AppError, InternalError};

@@ -9,7 +9,8 @@ use comity_core::records::document::Document;
 use comity_core::records::marking::Marking;
 use comity_core::records::proposal::Proposal;
 use comity_core::subjects::subject::Link;
-use comity_core::{RecordKind, SpiffeId, Violations, canonical};
+use comity_core::values::canonical;
+use comity_core::{RecordKind, SpiffeId, Violations};
 
 use crate::error::AppError;
 use crate::official_lists::OfficialLists;

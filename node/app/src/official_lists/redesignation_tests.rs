@@ -1,11 +1,11 @@
 //! A list designates a subject anew: beside its record, under a new id, or with more than before.
 
 use comity_core::approvals::action::CommandAction;
-use comity_core::code::Code as _;
 use comity_core::list::{Choice, EntryId};
 use comity_core::official::designation::Designation;
 use comity_core::official::gaps::{Gap, GapKind, GivenParts, MissingDetail, Remedy};
 use comity_core::official::same_subject::Decision;
+use comity_core::values::code::Code as _;
 use serde_json::json;
 
 use super::every_change_tests::{

@@ -72,7 +72,7 @@ impl OfficialLists {
             Some(current) if current.scope == scope && current.version == expected => return Ok(current),
             _ => {}
         }
-        let document = comity_core::canonical::to_vec(&scope);
+        let document = comity_core::values::canonical::to_vec(&scope);
         self.store.notes().add(vec![new_note(KIND, String::new(), document, author)], Some(expected)).await?;
         self.scope().await?.ok_or(AppError::NotFound("scope"))
     }

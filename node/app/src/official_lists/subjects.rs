@@ -4,12 +4,12 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
 use comity_core::MemberId;
-use comity_core::edtf::PartialDate;
 use comity_core::list::EntryId;
 use comity_core::official::designation::{Designation, marks_weak_aliases};
 use comity_core::official::same_subject::{Decision, Groups, KnownNames, NameForms, Profile};
 use comity_core::official::scope::{Scope, ScopeVerdict};
 use comity_core::subjects::subject::{NameQuality, Slug};
+use comity_core::values::edtf::PartialDate;
 use comity_store::notes::NoteKind;
 use comity_store::official::Snapshot;
 

@@ -4,9 +4,10 @@ use std::fs::File;
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
+use comity_core::Violations;
 use comity_core::members::pins::Pins;
 use comity_core::members::pins::in_force::PinsVersion;
-use comity_core::{Violations, canonical};
+use comity_core::values::canonical;
 use comity_system::file::PRIVATE;
 
 /// The file, or a copy of it.

@@ -7,7 +7,8 @@ use std::collections::BTreeMap;
 
 use comity_core::members::roster::{MemberState, MemberStatus};
 use comity_core::signatures::dsse::PublicKey;
-use comity_core::{MemberId, Timestamp, canonical};
+use comity_core::values::canonical;
+use comity_core::{MemberId, Timestamp};
 use comity_store::expulsions::MEMBERSHIPS;
 use serde::{Deserialize, Serialize};
 

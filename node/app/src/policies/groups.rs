@@ -5,9 +5,9 @@
 use std::collections::BTreeSet;
 
 use comity_core::approvals::action::SharedPolicy;
-use comity_core::canonical::Hex32;
 use comity_core::members::party_group::{GroupName, PartyGroup};
 use comity_core::messages::warning::Warning;
+use comity_core::values::canonical::Hex32;
 use comity_core::{FieldProblem, MemberId, Violations, sha256};
 use comity_store::party_groups::StoredGroup;
 

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::canonical::{self, Hex32};
 use comity_core::records::document::LinkTarget;
 use comity_core::sharing::release::Share;
 use comity_core::sharing::view::Terms;
+use comity_core::values::canonical::{self, Hex32};
 use comity_store::outbox::LastItem;
 use comity_store::records::StoredShare;
 

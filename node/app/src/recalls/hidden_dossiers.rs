@@ -2,8 +2,8 @@
 
 use comity_core::approvals::action::{Action, RecallAction};
 use comity_core::approvals::outcome::Outcome;
-use comity_core::code::Code as _;
 use comity_core::personal_data::erasure::ErasureResidue;
+use comity_core::values::code::Code as _;
 use comity_core::{Marking, SpiffeId};
 use comity_store::approvals::{Approval, StoredOutcome};
 

@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 
 use comity_core::approvals::action::RecallAction;
 use comity_core::approvals::outcome::Outcome;
-use comity_core::canonical::Hex32;
 use comity_core::counted;
 use comity_core::messages::reason::Reason;
 use comity_core::records::document::{Document, Recall};
 use comity_core::sharing::holder::AfterRestore;
 use comity_core::sharing::share_terms::ShareTerms;
+use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, RecordId, RecordKind, SpiffeId, Timestamp, VersionId, sha256};
 use comity_store::lost::LostRecord;
 use comity_store::records::NewRecord;

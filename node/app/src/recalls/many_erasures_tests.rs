@@ -1,8 +1,8 @@
 use comity_core::approvals::outcome::Outcome;
-use comity_core::code::Code as _;
 use comity_core::messages::task::{TaskKind, Tick};
 use comity_core::records::document::GrantDecision;
 use comity_core::testing::member;
+use comity_core::values::code::Code as _;
 
 use super::*;
 use crate::Decided;

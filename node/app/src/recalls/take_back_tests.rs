@@ -13,7 +13,8 @@ use comity_core::sharing::obstacle::Obstacle;
 use comity_core::sharing::release::ReleaseLevel;
 use comity_core::sharing::view::{Change, PageItem, Terms};
 use comity_core::testing::{member, proposal_id};
-use comity_core::{RecordId, RecordKind, SpiffeId, canonical};
+use comity_core::values::canonical;
+use comity_core::{RecordId, RecordKind, SpiffeId};
 use comity_store::outbox::{HeldDecisions, HeldRecord, PartyAccess};
 use serde_json::json;
 

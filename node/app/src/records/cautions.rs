@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 
 use comity_core::approvals::action::RecordAction;
 use comity_core::approvals::approval::CautionCode;
-use comity_core::canonical;
 use comity_core::official::same_subject::SuppressionList;
 use comity_core::records::document::{Document, ReadBody};
 use comity_core::records::proposal::PublicPart;
 use comity_core::sharing::view::{ReadView, ViewName};
+use comity_core::values::canonical;
 use comity_core::{RecordId, RecordKind, SpiffeId};
 use comity_store::approvals::Approval;
 

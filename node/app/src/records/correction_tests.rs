@@ -9,7 +9,8 @@ use comity_core::records::conditions::ConditionChange;
 use comity_core::records::document::{GrantDecision, IntendedUse};
 use comity_core::sharing::view::{Change, DiscoverView, PageItem, Terms, ViewName};
 use comity_core::testing::member;
-use comity_core::{MemberId, RecordId, RecordKind, SpiffeId, VersionId, canonical};
+use comity_core::values::canonical;
+use comity_core::{MemberId, RecordId, RecordKind, SpiffeId, VersionId};
 use comity_store::outbox::{PartyPosition, Restored};
 use serde_json::{Value, json};
 

@@ -2,8 +2,8 @@
 
 use comity_core::approvals::action::RecordAction;
 use comity_core::approvals::outcome::Outcome;
-use comity_core::canonical::{self, Hex32};
 use comity_core::records::document::{CustodyEvent, Document};
+use comity_core::values::canonical::{self, Hex32};
 use comity_core::{Cause, FieldProblem, MemberId, RecordId, SpiffeId, VersionId, Violations};
 use comity_store::records::{Revision, StoredRecord};
 

@@ -4,11 +4,11 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::canonical::Hex32;
 use comity_core::list::EntryId;
 use comity_core::messages::reason::Reason;
 use comity_core::records::document::Document;
 use comity_core::records::proposal::Proposal;
+use comity_core::values::canonical::Hex32;
 use comity_core::{FieldProblem, RecordId, RecordKind, SpiffeId, VersionId, Violations};
 use comity_store::StoreError;
 use comity_store::records::{NewRecord, Revision};
@@ -214,7 +214,7 @@ impl Records {
             }
             (proposal.assessment, proposal.sources) = (old.assessment.clone(), old.sources.clone());
         }
-        let whole = comity_core::canonical::to_vec(&proposal);
+        let whole = comity_core::values::canonical::to_vec(&proposal);
         let document = self.check_document(author, RecordKind::Proposal, &whole).await?;
         let document = self.stored_if_unchanged(&before.document, document).await;
         before.expect_no_share_ends(&document, comity_system::now())?;

@@ -1,7 +1,8 @@
 //! The links that edits have removed from own evidence. One person can edit, so a dossier still names the record.
 
 use comity_core::records::document::{Document, LinkTarget};
-use comity_core::{Marking, RecordId, SpiffeId, Timestamp, canonical};
+use comity_core::values::canonical;
+use comity_core::{Marking, RecordId, SpiffeId, Timestamp};
 use comity_store::notes::NoteKind;
 use comity_store::records::StoredRecord;
 use serde::{Deserialize, Serialize};

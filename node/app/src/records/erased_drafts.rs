@@ -4,7 +4,8 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::{Marking, SpiffeId, Timestamp, canonical};
+use comity_core::values::canonical;
+use comity_core::{Marking, SpiffeId, Timestamp};
 use comity_store::notes::{NoteKind, StoredNote};
 
 use crate::error::{AppError, InternalError};

@@ -6,7 +6,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::messages::reason::Reason;
-use comity_core::{RecordId, SpiffeId, Timestamp, canonical};
+use comity_core::values::canonical;
+use comity_core::{RecordId, SpiffeId, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use crate::error::{AppError, InternalError};

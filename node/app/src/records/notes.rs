@@ -2,10 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::canonical::Hex32;
 use comity_core::list::EntryId;
 use comity_core::subjects::subject::SourceRecord;
-use comity_core::{Marking, RecordId, RecordKind, SpiffeId, VersionId, canonical};
+use comity_core::values::canonical;
+use comity_core::values::canonical::Hex32;
+use comity_core::{Marking, RecordId, RecordKind, SpiffeId, VersionId};
 use comity_store::NationalStore;
 use comity_store::notes::{NoteKind, StoredNote};
 use comity_store::records::{RecordState, StoredRecord};

@@ -9,13 +9,13 @@ use std::ops::Deref;
 
 use comity_core::approvals::action::Correction;
 use comity_core::approvals::approval::RecordDetails;
-use comity_core::canonical;
 use comity_core::list::BallotId;
 use comity_core::records::document::{Document, Title};
 use comity_core::sharing::holder::{AfterRestore, Holder};
 use comity_core::sharing::no_access::NoAccess;
 use comity_core::sharing::share_terms::ShareTerms;
 use comity_core::sharing::view::{ItemDocument, LinksView, Terms, ViewName};
+use comity_core::values::canonical;
 use comity_core::{Marking, MemberId, RecordId, RecordKind, SpiffeId, Timestamp, VersionId};
 use comity_store::approvals::Approval;
 use comity_store::records::{StoredRecord, StoredShare};

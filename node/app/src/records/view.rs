@@ -69,9 +69,9 @@ impl ReceivedCopy {
         let corrupt = |problem: String| InternalError::Corrupt { what: "received copy", problem };
         let Change::Upsert(documents) = copy.item.change else { return Err(corrupt("it is a retraction".into())) };
         let text = |view| documents.iter().find(|d| d.view == view).map(|d| d.text.as_bytes());
-        let discover = comity_core::canonical::from_slice(text(ViewName::Discover).unwrap_or_default());
+        let discover = comity_core::values::canonical::from_slice(text(ViewName::Discover).unwrap_or_default());
         let discover = discover.map_err(|e| corrupt(e.to_string()))?;
-        let read = text(ViewName::Read).map(comity_core::canonical::from_slice::<ReadView>).transpose();
+        let read = text(ViewName::Read).map(comity_core::values::canonical::from_slice::<ReadView>).transpose();
         let body = read.map_err(|e| corrupt(e.to_string()))?.map(|read| read.body);
         Ok(Self { record: copy.record, discover, body, documents, received: copy.received, position: copy.position })
     }
@@ -264,7 +264,7 @@ impl RecordView {
             Self::Received(copy) => {
                 let links = copy.documents.iter().filter(|document| document.view == ViewName::Links);
                 let read = |document: &ItemDocument| {
-                    comity_core::canonical::from_slice::<LinksView>(document.text.as_bytes()).ok()
+                    comity_core::values::canonical::from_slice::<LinksView>(document.text.as_bytes()).ok()
                 };
                 links.filter_map(read).flat_map(|view| view.links).collect()
             }

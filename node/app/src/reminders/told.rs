@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::canonical::{self, Hex32};
 use comity_core::messages::task::TaskSource;
+use comity_core::values::canonical::{self, Hex32};
 use comity_core::{Timestamp, sha256};
 use serde::{Deserialize, Serialize};
 

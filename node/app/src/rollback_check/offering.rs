@@ -7,10 +7,10 @@ use std::sync::PoisonError;
 use comity_consensus::AccessLogMark;
 use comity_core::MemberId;
 use comity_core::audit::access::witness::{OPENINGS_MAX, Opening};
-use comity_core::canonical::Hex32;
 use comity_core::members::genesis::Genesis;
 use comity_core::members::roster::Voter;
 use comity_core::signatures::checkpoint::{Checkpoint, InvalidCheckpoint, SignedCheckpoint};
+use comity_core::values::canonical::Hex32;
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};

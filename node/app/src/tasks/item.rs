@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 use std::fmt::Display;
 
-use comity_core::canonical::Hex32;
 use comity_core::list::{EntryId, ListState};
 use comity_core::messages::task::{Deadline, TaskKind};
+use comity_core::values::canonical::Hex32;
 use comity_core::{Marking, RecordId};
 use comity_store::ticks::Ticked;
 

@@ -5,9 +5,9 @@
 use std::collections::HashMap;
 
 use comity_core::audit::access::AccessedResource;
-use comity_core::canonical::Hex32;
-use comity_core::code::Code as _;
 use comity_core::messages::task::{Deadline, TaskKind};
+use comity_core::values::canonical::Hex32;
+use comity_core::values::code::Code as _;
 use comity_core::{Marking, RecordId, SpiffeId, Timestamp};
 use comity_store::ticks::Ticked;
 use serde::{Deserialize, Serialize};

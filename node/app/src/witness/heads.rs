@@ -84,9 +84,9 @@ pub(super) fn last_and_not_lost(heads: &[WitnessedLog]) -> [Vec<SignedCheckpoint
 #[cfg(test)]
 mod tests {
     use comity_core::audit::access::{AccessLeaf, AccessRecord, DeclaredLoss, log_origin};
-    use comity_core::canonical::Hex32;
     use comity_core::members::genesis::Genesis;
     use comity_core::testing::{Federation, History, MemberKeys, Say, instant, member, roster_member};
+    use comity_core::values::canonical::Hex32;
     use ed25519_dalek::SigningKey;
 
     use super::*;

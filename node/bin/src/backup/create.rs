@@ -7,9 +7,9 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use comity_core::Timestamp;
-use comity_core::canonical::Hex32;
 use comity_core::messages::warning::Warning;
 use comity_core::signatures::dsse::PublicKey;
+use comity_core::values::canonical::Hex32;
 use comity_identity::with_causes;
 use comity_store::{KeyFile, OpenError, RESTORED_FILE, SCHEMA_VERSION, Snapshot};
 use comity_system::file::{self, NewFile};

@@ -4,7 +4,7 @@ use std::fs::File;
 use std::io::{self, Seek as _};
 use std::process::Stdio;
 
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 use comity_store::{Contents, DumpScope, KeyFile, OpenError, StoreLocation, ToolConnection, contents, inspect};
 use tokio::runtime::Runtime;
 use zeroize::Zeroizing;

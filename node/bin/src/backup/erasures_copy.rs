@@ -10,8 +10,8 @@ use std::time::Duration;
 
 use comity_app::Node;
 use comity_core::MemberId;
-use comity_core::canonical::Hex32;
 use comity_core::messages::warning::Warning;
+use comity_core::values::canonical::Hex32;
 use comity_store::NationalStore;
 use comity_system::file::{PRIVATE, rename, sync_folder_of};
 use tokio_util::sync::CancellationToken;

@@ -5,8 +5,8 @@
 
 use std::io::{self, Read};
 
-use comity_core::canonical::Hex32;
 use comity_core::signatures::dsse::PublicKey;
+use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, Timestamp, counted};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};

@@ -6,8 +6,8 @@ use std::os::unix::fs::{DirBuilderExt as _, OpenOptionsExt as _};
 use std::path::{Path, PathBuf};
 
 use age::DecryptError;
-use comity_core::canonical;
 use comity_core::signatures::dsse::Envelope;
+use comity_core::values::canonical;
 use comity_store::SCHEMA_VERSION;
 
 use super::key::PrivateKeys;

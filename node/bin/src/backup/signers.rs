@@ -2,9 +2,9 @@
 
 use std::path::Path;
 
-use comity_core::canonical;
 use comity_core::members::genesis::{Genesis, RosterMember};
 use comity_core::signatures::dsse::PublicKey;
+use comity_core::values::canonical;
 
 use super::error::BackupError;
 use super::manifest::{ForeignBackup, Manifest};

@@ -3,10 +3,10 @@ use std::io::{self, Read as _};
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 
-use comity_core::canonical::{self, Hex32};
 use comity_core::members::genesis::Genesis;
 use comity_core::messages::warning::Warning;
 use comity_core::signatures::dsse::PublicKey;
+use comity_core::values::canonical::{self, Hex32};
 use comity_core::{Timestamp, testing};
 use comity_identity::SigningKeyFile;
 use comity_store::{KeyFile, NationalStore, SCHEMA_VERSION, StoreLocation};

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use comity_app::Node;
-use comity_core::code::Code as _;
+use comity_core::values::code::Code as _;
 use tokio_util::sync::CancellationToken;
 
 use super::files;

@@ -4,8 +4,8 @@ use std::io::{self, BufReader, BufWriter, Read, Write};
 use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 
 use age::pq::Recipient;
-use comity_core::canonical;
 use comity_core::signatures::dsse::Envelope;
+use comity_core::values::canonical;
 use comity_identity::SigningKeyFile;
 
 use super::manifest::{FORMAT, FORMAT_FILE, Hashing, MANIFEST, Manifest, PAYLOAD_TYPE, SUMS, Sums};

@@ -5,8 +5,8 @@ use std::fs;
 use std::io;
 use std::path::Path;
 
-use comity_core::canonical;
 use comity_core::messages::disk_usage::DiskUsage;
+use comity_core::values::canonical;
 use comity_system::file;
 use serde::{Deserialize, Serialize};
 

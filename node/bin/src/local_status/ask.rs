@@ -56,6 +56,6 @@ pub(crate) async fn ask(config: &Config) -> Result<LocalStatus, AskError> {
     if answer.is_empty() {
         return Err(AskError::Refused { data_dir: data_dir() });
     }
-    comity_core::canonical::from_slice(&answer)
+    comity_core::values::canonical::from_slice(&answer)
         .map_err(|error| failed(io::Error::new(io::ErrorKind::InvalidData, error.to_string())))
 }

@@ -79,6 +79,6 @@ fn listen(config: &Config) -> io::Result<UnixListener> {
 }
 
 async fn answer(mut stream: UnixStream, status: &LocalStatus) -> io::Result<()> {
-    stream.write_all(&comity_core::canonical::to_vec(status)).await?;
+    stream.write_all(&comity_core::values::canonical::to_vec(status)).await?;
     stream.shutdown().await
 }

@@ -5,7 +5,7 @@
 
 use comity_app::{Ends, Node};
 use comity_core::Timestamp;
-use comity_core::code::Code as _;
+use comity_core::values::code::Code as _;
 use prometheus_client::metrics::family::Family;
 use prometheus_client::metrics::gauge::{ConstGauge, Gauge};
 use prometheus_client::registry::Registry;

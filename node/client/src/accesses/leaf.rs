@@ -1,7 +1,7 @@
 //! A leaf of the access log as a node sends it for a proof.
 
 use comity_core::audit::access::AccessLeaf;
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 use comity_proto::v1;
 
 #[derive(Debug, Clone)]

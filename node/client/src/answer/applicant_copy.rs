@@ -1,7 +1,8 @@
 //! What a member keeps of some records, for the person whom they are about.
 
 use comity_core::sharing::release::ReleaseLevel;
-use comity_core::{Marking, MemberId, RecordId, RecordKind, canonical};
+use comity_core::values::canonical;
+use comity_core::{Marking, MemberId, RecordId, RecordKind};
 use comity_proto::v1;
 use jiff::Timestamp;
 use serde_json::Value;

@@ -7,12 +7,12 @@ use comity_core::approvals::action::{Act, ActKind, Action, RecallAction, TakeBac
 use comity_core::approvals::approval::CautionCode;
 use comity_core::approvals::approval::{ApprovalId, ApprovalKind, ApprovalWarning, Details, LateEffect};
 use comity_core::approvals::outcome::Outcome;
-use comity_core::canonical::{self, Hex32};
-use comity_core::code::RawCode;
 use comity_core::list::consolidated_text::MergerInputs;
 use comity_core::list::entry_graph::are_numbered;
 use comity_core::list::{BallotId, Command, EntryId, Motion, PublicText};
 use comity_core::records::proposal::PublicPart;
+use comity_core::values::canonical::{self, Hex32};
+use comity_core::values::code::RawCode;
 use comity_core::{RecordId, SpiffeId, sha256};
 use comity_proto::v1;
 use jiff::Timestamp;

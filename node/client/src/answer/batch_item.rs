@@ -3,8 +3,8 @@
 use comity_core::approvals::action::BatchAction;
 use comity_core::approvals::approval::{ApprovalId, CautionCode, Details};
 use comity_core::approvals::outcome::Outcome;
-use comity_core::canonical::Hex32;
 use comity_core::sha256;
+use comity_core::values::canonical::Hex32;
 use comity_proto::v1;
 use serde::{Serialize, Serializer};
 use serde_json::Value;

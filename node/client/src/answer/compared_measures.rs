@@ -1,9 +1,9 @@
 //! This member's measures beside what its official list says.
 
-use comity_core::edtf::PartialDate;
 use comity_core::list::EntryId;
 use comity_core::official::gaps::GapId;
 use comity_core::subjects::subject::{Slug, SourceRecord};
+use comity_core::values::edtf::PartialDate;
 use comity_proto::v1;
 
 use crate::connection::Node;

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::code::{Code, RawCode};
 use comity_core::list::{BallotAnswer, Consequence};
+use comity_core::values::code::{Code, RawCode};
 use comity_proto::v1;
 use serde::{Serialize, Serializer};
 

@@ -1,12 +1,13 @@
 //! Drafts that close gaps.
 
+use comity_core::RecordId;
 use comity_core::approvals::approval::ApprovalId;
-use comity_core::edtf::PartialDate;
 use comity_core::list::EntryId;
 use comity_core::official::gaps::{GapId, GivenParts, MissingParts};
 use comity_core::records::marking::Marking;
 use comity_core::subjects::subject::SourceRecord;
-use comity_core::{RecordId, canonical};
+use comity_core::values::canonical;
+use comity_core::values::edtf::PartialDate;
 use comity_proto::v1;
 
 use super::approval::Approval;

@@ -1,12 +1,12 @@
 //! What official lists have and the agreed list lacks, and the scope that selects it.
 
 use comity_core::approvals::approval::ApprovalId;
-use comity_core::canonical::{self, InvalidJson};
-use comity_core::edtf::PartialDate;
 use comity_core::list::EntryId;
 use comity_core::official::gaps::{GapId, GapKind, MissingDetail, Remedy};
 use comity_core::official::scope::{Preview, RulePreview, Scope};
 use comity_core::subjects::subject::{Programme, SourceRecord};
+use comity_core::values::canonical::{self, InvalidJson};
+use comity_core::values::edtf::PartialDate;
 use comity_core::{MemberId, RecordId, SpiffeId};
 use comity_proto::v1;
 use jiff::Timestamp;

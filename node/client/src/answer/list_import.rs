@@ -1,9 +1,10 @@
 //! Sends an official list to the node while it is being read.
 
-use comity_core::edtf::PartialDate;
+use comity_core::MemberId;
 use comity_core::official::designation::{Designation, Unread};
 use comity_core::subjects::subject::Slug;
-use comity_core::{MemberId, canonical};
+use comity_core::values::canonical;
+use comity_core::values::edtf::PartialDate;
 use comity_proto::v1;
 use tokio::sync::mpsc;
 use tokio::task::JoinHandle;

@@ -1,8 +1,8 @@
 //! How far the agreed list is, and who has cosigned it.
 
 use comity_core::MemberId;
-use comity_core::canonical::Hex32;
 use comity_core::list::export::ListDigest;
+use comity_core::values::canonical::Hex32;
 use comity_proto::v1;
 use jiff::Timestamp;
 use serde::Serialize;

@@ -3,9 +3,9 @@
 use std::fmt::Display;
 
 use comity_core::SpiffeId;
-use comity_core::edtf::PartialDate;
 use comity_core::list::EntryId;
 use comity_core::subjects::subject::SourceRecord;
+use comity_core::values::edtf::PartialDate;
 use comity_proto::v1;
 use jiff::Timestamp;
 use serde::{Serialize, Serializer};

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::edtf::PartialDate;
 use comity_core::list::{self, EntryId, MeasureId, ShownMeasure};
+use comity_core::values::edtf::PartialDate;
 use comity_proto::v1;
 
 use super::approval::Approval;

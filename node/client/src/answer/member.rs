@@ -1,8 +1,8 @@
 //! The members and recipients, as they are in the roster now.
 
-use comity_core::canonical::Hex32;
 use comity_core::list::Command;
 use comity_core::members::contact::Contact;
+use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, Role, Tier};
 use comity_proto::v1;
 use jiff::Timestamp;

@@ -1,8 +1,8 @@
 //! What partners have sent and what the states have decided lately.
 
-use comity_core::code::Code as _;
 use comity_core::list::{BallotId, EntryId};
 use comity_core::messages::news::NewsKind;
+use comity_core::values::code::Code as _;
 use comity_core::{MemberId, RecordId};
 use comity_proto::v1;
 use jiff::Timestamp;

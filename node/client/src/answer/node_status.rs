@@ -1,9 +1,9 @@
 //! The state of a node and of its connections.
 
-use comity_core::canonical::Hex32;
 use comity_core::messages::disk_usage::DiskUsage;
 use comity_core::messages::peer_problem::{ExchangeProblem, WitnessProblem};
 use comity_core::messages::warning::Warning;
+use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, SpiffeId};
 use comity_proto::v1;
 use serde::{Serialize, Serializer};

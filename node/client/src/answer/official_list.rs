@@ -1,10 +1,10 @@
 //! Imported official lists: their snapshots, their records, and what changed.
 
-use comity_core::canonical::{self, InvalidJson};
-use comity_core::edtf::PartialDate;
 use comity_core::list::EntryId;
 use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::{Slug, SourceRecord};
+use comity_core::values::canonical::{self, InvalidJson};
+use comity_core::values::edtf::PartialDate;
 use comity_core::{MemberId, SpiffeId, Violations};
 use comity_proto::v1;
 use jiff::Timestamp;

@@ -1,7 +1,8 @@
 //! The pinned keys of the member's people.
 
+use comity_core::SpiffeId;
 use comity_core::members::pins::Pins;
-use comity_core::{SpiffeId, canonical};
+use comity_core::values::canonical;
 use comity_proto::v1;
 use jiff::Timestamp;
 use serde::Serialize;

@@ -1,7 +1,8 @@
 //! The policy for a partner, and whether a new one is valid.
 
 use comity_core::records::clearance::People;
-use comity_core::{MemberId, RecordId, SpiffeId, Violations, canonical};
+use comity_core::values::canonical;
+use comity_core::{MemberId, RecordId, SpiffeId, Violations};
 use comity_proto::v1;
 use jiff::Timestamp;
 use serde::Serialize;

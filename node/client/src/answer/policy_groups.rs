@@ -2,9 +2,9 @@
 
 use comity_core::MemberId;
 use comity_core::approvals::approval::CautionCode;
-use comity_core::canonical::Hex32;
 use comity_core::members::party_group::{GroupName, PartyGroup, PartyOrGroup};
 use comity_core::sharing::policy_preview::PolicyPreview;
+use comity_core::values::canonical::Hex32;
 use comity_proto::v1;
 use serde::Serialize;
 

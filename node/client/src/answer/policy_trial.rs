@@ -2,7 +2,8 @@
 
 use comity_core::approvals::approval::CautionCode;
 use comity_core::sharing::obstacle::Obstacle;
-use comity_core::{MemberId, RecordId, canonical};
+use comity_core::values::canonical;
+use comity_core::{MemberId, RecordId};
 use comity_proto::v1;
 use jiff::Timestamp;
 use serde::Serialize;

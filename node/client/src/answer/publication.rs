@@ -1,9 +1,9 @@
 //! A leaf of the public log.
 
-use comity_core::canonical::{self, Hex32, InvalidJson};
 use comity_core::list::export::ExportedText;
 use comity_core::list::{self, EntryId, PublishedEvent, Statement};
 use comity_core::records::proposal::PublicPart;
+use comity_core::values::canonical::{self, Hex32, InvalidJson};
 use comity_proto::v1;
 use serde::Serialize;
 use serde_json::Value;

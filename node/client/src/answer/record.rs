@@ -14,7 +14,8 @@ use comity_core::records::document::{Document, IntendedUse, LinkTarget, Purpose,
 use comity_core::records::proposal::Proposal;
 use comity_core::sharing::no_access::NoAccess;
 use comity_core::sharing::view::{DiscoverView, LinksView, ReadSourcesView, ReadView, ViewName};
-use comity_core::{Marking, MemberId, RecordId, RecordKind, VersionId, Violations, canonical};
+use comity_core::values::canonical;
+use comity_core::{Marking, MemberId, RecordId, RecordKind, VersionId, Violations};
 use comity_proto::v1;
 use jiff::Timestamp;
 use serde::Serialize;

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use comity_core::approvals::approval::CautionCode;
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 use serde::{Deserialize, Serialize};
 
 use crate::answer::batch_item::BatchItem;

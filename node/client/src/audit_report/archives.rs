@@ -8,7 +8,7 @@ use std::path::PathBuf;
 use std::sync::mpsc::{self, IntoIter};
 
 use comity_core::audit::access::AccessLeaf;
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 
 use crate::accesses::in_file::each_leaf;
 

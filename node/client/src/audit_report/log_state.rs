@@ -1,7 +1,7 @@
 //! What a report says of the log itself.
 
 use comity_core::MemberId;
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 use serde::{Deserialize, Serialize};
 
 use crate::log_check::{LogCheck, LogFault};

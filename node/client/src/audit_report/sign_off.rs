@@ -1,8 +1,8 @@
 //! Signs a report off, and reads the last sign-off.
 
 use comity_core::audit::access::review::{Review, SignOff};
-use comity_core::canonical::Hex32;
 use comity_core::messages::reason::Reason;
+use comity_core::values::canonical::Hex32;
 use comity_core::{Timestamp, sha256};
 use comity_proto::v1;
 use serde::Deserialize;

@@ -2,8 +2,8 @@ use comity_core::audit::access::review::{Review, SIGNED_OFF};
 use comity_core::audit::access::{
     APPROVER_PREFIX, AccessRecord, AccessedResource, NOT_RELEASED, Outcome, RECORD_ERASED, TAKEN_BACK,
 };
-use comity_core::canonical::Hex32;
 use comity_core::messages::rpc::RPCS;
+use comity_core::values::canonical::Hex32;
 
 use super::*;
 

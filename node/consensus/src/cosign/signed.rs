@@ -2,8 +2,8 @@
 //!
 //! INVARIANT: roots are deleted in the transaction that records the size below which nothing is signed any more.
 
-use comity_core::canonical::Hex32;
 use comity_core::signatures::checkpoint::Checkpoint;
+use comity_core::values::canonical::Hex32;
 use sqlx::{Connection as _, Row as _, SqliteConnection};
 
 /// How many roots of each origin stay. Other nodes only ask for the position that they have just reached.

@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 use std::io;
 use std::ops::Range;
 
-use comity_core::canonical::Hex32;
 use comity_core::list::{Command, SEGMENT_COMMANDS};
 use comity_core::signatures::dsse::Envelope;
+use comity_core::values::canonical::Hex32;
 use sqlx::sqlite::SqliteConnection;
 
 use super::rows::{broken, column, digest_of, failed, from_sql, to_sql};

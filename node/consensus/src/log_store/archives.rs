@@ -5,7 +5,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 use tokio::sync::Notify;
 
 use super::archive_rows::ArchiveRow;

@@ -6,8 +6,8 @@
 use std::io;
 use std::sync::Arc;
 
-use comity_core::canonical::Hex32;
 use comity_core::list::SEGMENT_COMMANDS;
+use comity_core::values::canonical::Hex32;
 use tokio::sync::Notify;
 
 use super::LogStore;

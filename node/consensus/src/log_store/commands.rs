@@ -4,8 +4,8 @@ use std::collections::HashSet;
 use std::io;
 use std::ops::Range;
 
-use comity_core::canonical::Hex32;
 use comity_core::list::Submission;
+use comity_core::values::canonical::Hex32;
 use comity_proto::v1;
 use futures::TryStreamExt as _;
 use prost::Message as _;

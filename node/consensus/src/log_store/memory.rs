@@ -5,9 +5,9 @@ use std::ops::Range;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use comity_core::canonical::Hex32;
-use comity_core::fault::{self, Fault};
 use comity_core::list::{PublicText, Submission};
+use comity_core::values::canonical::Hex32;
+use comity_core::values::fault::{self, Fault};
 use openraft::EntryPayload;
 use tokio::sync::mpsc;
 

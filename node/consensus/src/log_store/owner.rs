@@ -1,7 +1,7 @@
 //! The node to which a log belongs.
 
 use comity_core::MemberId;
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 
 use crate::types::NodeId;
 

@@ -4,8 +4,8 @@ use std::collections::{HashMap, HashSet};
 use std::io;
 use std::ops::Range;
 
-use comity_core::canonical::Hex32;
 use comity_core::list::PublicText;
+use comity_core::values::canonical::Hex32;
 use sqlx::sqlite::SqlitePool;
 
 use super::commands::{self, CommandRows};

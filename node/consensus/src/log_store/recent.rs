@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 use openraft::EntryPayload;
 
 use crate::types::{Command, Entry};

@@ -3,8 +3,8 @@
 use std::collections::{HashMap, HashSet};
 use std::io;
 
-use comity_core::canonical::Hex32;
 use comity_core::list::{PublicText, Submission};
+use comity_core::values::canonical::Hex32;
 use comity_proto::v1;
 use futures::TryStreamExt as _;
 use openraft::EntryPayload;

@@ -3,7 +3,7 @@
 use std::collections::HashSet;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 
 use super::recent::Recent;
 use crate::types::{LogId, Vote};

@@ -4,8 +4,8 @@ use std::io;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use comity_core::canonical::Hex32;
 use comity_core::list::PublicText;
+use comity_core::values::canonical::Hex32;
 use openraft::storage::IOFlushed;
 use sqlx::sqlite::SqliteConnection;
 use sqlx::{Connection as _, Row as _};

@@ -7,12 +7,12 @@ use std::time::Duration;
 use crate::support::{Node, World, heads, leader, same_everywhere, start_all};
 use comity_consensus::{Consensus, ConsensusConfig, OpenError, OpenLogError, ReadError, SubmitError, Timing};
 use comity_core::Role;
-use comity_core::canonical::Hex32;
 use comity_core::list::{Choice, ListState, PublicText, Refusal, Submission};
 use comity_core::members::roster::node_id;
 use comity_core::records::proposal::PublicPart;
 use comity_core::signatures::dsse::Envelope;
 use comity_core::testing::{Federation, member, members, proposal_id, public_text};
+use comity_core::values::canonical::Hex32;
 use comity_proto::v1;
 use comity_proto::v1::consensus_service_client::ConsensusServiceClient;
 use comity_testkit::wait_until;
@@ -213,7 +213,7 @@ async fn a_node_with_another_genesis_is_refused_with_the_reason() {
     let other = {
         let mut document = world.federation.genesis.document().clone();
         document.name = "Another coalition".into();
-        let bytes = comity_core::canonical::to_vec(&document);
+        let bytes = comity_core::values::canonical::to_vec(&document);
         Arc::new(comity_core::members::genesis::Genesis::from_bytes(&bytes).unwrap())
     };
     let stranger = world.start_with(member("CA"), other).await.unwrap();

@@ -36,7 +36,9 @@ fn take(nodes: &mut Vec<Node>, who: MemberId) -> Node {
 }
 
 /// The result of replaying all commands of a node from the genesis.
-async fn replayed(node: &Node) -> (u64, comity_core::canonical::Hex32, u64, comity_core::canonical::Hex32, usize) {
+async fn replayed(
+    node: &Node,
+) -> (u64, comity_core::values::canonical::Hex32, u64, comity_core::values::canonical::Hex32, usize) {
     let genesis = Arc::clone(node.consensus.genesis());
     let federation = genesis.federation();
     let mut list = ListState::new(genesis);

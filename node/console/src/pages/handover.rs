@@ -5,7 +5,7 @@ use comity_client::answer::{Record, RecordChange};
 use comity_core::messages::reason::Reason;
 use comity_core::messages::rpc::Rpc;
 use comity_core::records::document::CustodyEvent;
-use comity_core::timestamp::Timestamp;
+use comity_core::values::timestamp::Timestamp;
 use jiff::civil::Time;
 
 use super::editor::reader::Reader;

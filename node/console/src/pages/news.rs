@@ -4,9 +4,9 @@ mod sentence;
 
 use askama::Template;
 use comity_client::answer::{News, NewsLine, Titles};
-use comity_core::code::{Code as _, RawCode};
 use comity_core::messages::news::NewsKind;
 use comity_core::messages::rpc::Rpc;
+use comity_core::values::code::{Code as _, RawCode};
 use comity_core::{RecordKind, Role};
 
 use crate::marking::HighestMarking;

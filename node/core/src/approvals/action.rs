@@ -225,7 +225,8 @@ mod tests {
     fn stored(name: ActionName) -> (ApprovalKind, String, String) {
         let (id, hex, version) = ("FR-P-0000000000000000", "ab".repeat(32), "cd".repeat(16));
         let (ballot, entry) = (hex.as_str(), "CW-2026-0001");
-        let marking = String::from_utf8(crate::canonical::to_vec(&Marking::originator_only(Tier::Secret))).unwrap();
+        let marking =
+            String::from_utf8(crate::values::canonical::to_vec(&Marking::originator_only(Tier::Secret))).unwrap();
         let grant = format!(r#"{{"marking":{marking},"about":"{id}","to":"DE","decision":"granted","purpose":"p"}}"#);
         let recall = format!(r#"{{"marking":{marking},"about":"{id}","reason":"r"}}"#);
         let measure = r#"{"id":"m-1","programme":"p","legal_act":"a","imposes":["asset_freeze"],"from":"2026-11-01"}"#;
@@ -387,8 +388,8 @@ mod tests {
     fn every_kind_is_stored_under_its_name() {
         for name in ActionName::ALL {
             let (kind, resource, text) = stored(*name);
-            let action: Action = crate::canonical::from_slice(text.as_bytes()).unwrap();
-            assert_eq!(String::from_utf8(crate::canonical::to_vec(&action)).unwrap(), text);
+            let action: Action = crate::values::canonical::from_slice(text.as_bytes()).unwrap();
+            assert_eq!(String::from_utf8(crate::values::canonical::to_vec(&action)).unwrap(), text);
             assert!(text.starts_with(&format!(r#"{{"{}":"#, name.as_str())), "{text}");
             let act = action.act().kind;
             assert_eq!((act.name(), ActKind::from_parts(*name, &act.word())), (*name, Some(act)));
@@ -396,7 +397,7 @@ mod tests {
             assert_eq!((about.kind, about.resource), (kind, resource));
         }
         let unknown = r#"{"hold_copy":{"record":"FR-P-0000000000000000","more":1}}"#;
-        assert!(crate::canonical::from_slice::<Action>(unknown.as_bytes()).is_err());
+        assert!(crate::values::canonical::from_slice::<Action>(unknown.as_bytes()).is_err());
     }
 
     #[test]
@@ -412,8 +413,8 @@ mod tests {
                 id = "cd".repeat(16)
             ),
         ] {
-            let action: Action = crate::canonical::from_slice(old.as_bytes()).unwrap();
-            assert_eq!(crate::canonical::to_vec(&action), old.as_bytes());
+            let action: Action = crate::values::canonical::from_slice(old.as_bytes()).unwrap();
+            assert_eq!(crate::values::canonical::to_vec(&action), old.as_bytes());
         }
     }
 }

@@ -6,16 +6,16 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use crate::edtf::PartialDate;
 use crate::list::{BallotId, BallotOutcome, Choice, EntryId, MeasureId};
 use crate::members::member::MemberId;
 use crate::messages::reason::Reason;
 use crate::personal_data::erasure::ErasureResidue;
 use crate::records::record::{RecordId, VersionId};
 use crate::sharing::no_access::NoAccess;
-use crate::timestamp::Timestamp;
+use crate::values::edtf::PartialDate;
+use crate::values::timestamp::Timestamp;
 
-crate::code::codes! {
+crate::values::code::codes! {
     /// What an approved action did, or why nothing was done. `Display` writes the English text that is sent beside the code.
     pub enum Outcome {
         /// `reason` is what the approver wrote.

@@ -21,13 +21,13 @@ pub use self::loss::{DeclaredLoss, LOST_RANGES_MAX, LostRange};
 pub use self::segment::{ArchivedSegment, SEGMENT_ARCHIVED};
 
 pub use self::origin::{log_origin, parse_log_origin};
-use crate::canonical::{self, Hex32, InvalidJson};
 use crate::members::member::MemberId;
 use crate::members::spiffe::SpiffeId;
 use crate::records::record::{RecordId, VersionId};
 use crate::sharing::release::HardRule;
 use crate::signatures::merkle;
-use crate::timestamp::Timestamp;
+use crate::values::canonical::{self, Hex32, InvalidJson};
+use crate::values::timestamp::Timestamp;
 
 /// The result of an access.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]

@@ -15,8 +15,6 @@ mod table;
 mod time;
 mod votes;
 
-use crate::canonical::Hex32;
-use crate::fault::{self, Fault};
 use crate::list::ballot::Ballot;
 use crate::list::checked::{Checked, check_submission};
 use crate::list::command::{BallotId, Command, Submission};
@@ -28,6 +26,8 @@ use crate::list::state::{Accepted, Event, ListState, StatePosition};
 use crate::list::used_ids::UsedId;
 use crate::members::member::MemberId;
 use crate::signatures::dsse::PublicKey;
+use crate::values::canonical::Hex32;
+use crate::values::fault::{self, Fault};
 
 /// The shortest list time between two states: an hour. Writing one takes longer the larger the list is, so many commands at once cause one.
 const STATE_PAUSE_MICROS: i64 = 3_600 * 1_000_000;

@@ -10,8 +10,6 @@ use std::sync::Arc;
 use litemap::LiteMap;
 use serde::{Deserialize, Serialize};
 
-use crate::canonical::Hex32;
-use crate::fault::{self, Fault};
 use crate::list::ballot_outcome::BallotOutcome;
 use crate::list::command::{BallotId, Choice, CommandId, Motion};
 use crate::list::entry_id::EntryId;
@@ -22,7 +20,9 @@ use crate::members::calendar::days_left_out;
 use crate::members::member::MemberId;
 use crate::members::rule::Rule;
 use crate::records::record::RecordId;
-use crate::timestamp::Timestamp;
+use crate::values::canonical::Hex32;
+use crate::values::fault::{self, Fault};
+use crate::values::timestamp::Timestamp;
 
 /// Whether a ballot is open, and how it ended.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -296,7 +296,7 @@ impl Ballot {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::code::{Code as _, RawCode};
+    use crate::values::code::{Code as _, RawCode};
 
     #[test]
     fn every_outcome_has_a_code_and_the_english_text_of_the_released_versions() {

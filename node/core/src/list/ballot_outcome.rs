@@ -3,11 +3,11 @@
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use crate::code::{Code as _, RawCode};
 use crate::list::entry_id::EntryId;
 use crate::members::member::MemberId;
+use crate::values::code::{Code as _, RawCode};
 
-crate::code::codes! {
+crate::values::code::codes! {
     /// The result of a closed ballot. Released clients print the English text, so it does not change.
     #[derive(thiserror::Error)]
     pub enum BallotOutcome {

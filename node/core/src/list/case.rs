@@ -11,7 +11,7 @@ use crate::list::entry_id::EntryId;
 use crate::list::publication::PublishedEvent;
 use crate::list::state::ListState;
 use crate::records::record::{RecordId, RecordKind};
-use crate::timestamp::Timestamp;
+use crate::values::timestamp::Timestamp;
 
 /// An id that leads to a case.
 #[derive(Debug, Clone, PartialEq, Eq)]

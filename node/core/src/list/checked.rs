@@ -1,8 +1,6 @@
 //! Checks the parts of a command that do not depend on the state: form, federation, text, and signatures by known keys. Whether those are
 //! the right keys is checked when the command is applied.
 
-use crate::canonical::Hex32;
-use crate::fault::{self, Fault};
 use crate::list::command::{Command, Motion, PublicText, Statement, Submission};
 use crate::list::refusal::Refusal;
 use crate::members::genesis::{check_endpoint, check_roots};
@@ -13,7 +11,9 @@ use crate::records::proposal::{Proposal, PublicPart};
 use crate::signatures::dsse::{Envelope, InvalidEnvelope, KeyId, PublicKey};
 use crate::signatures::merkle;
 use crate::subjects::subject::check_prose;
-use crate::violation::{FieldProblem, Violations};
+use crate::values::canonical::Hex32;
+use crate::values::fault::{self, Fault};
+use crate::values::violation::{FieldProblem, Violations};
 
 /// The most commitments in one tabling command.
 const MAX_COMMITMENTS: usize = 16;

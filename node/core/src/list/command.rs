@@ -13,8 +13,6 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 pub use self::measure::{InvalidMeasureId, Measure, MeasureId, MeasureStanding};
 pub use self::motion::{Ground, InvalidGround, Motion, ReplacedKeys};
 pub use self::text::{PublicText, Statement, public_part_digest};
-use crate::canonical::{self, Hex32, InvalidJson};
-use crate::edtf::PartialDate;
 use crate::list::entry_id::EntryId;
 use crate::members::contact::Contact;
 use crate::members::member::MemberId;
@@ -22,7 +20,9 @@ use crate::members::roster::people::PersonName;
 use crate::members::spiffe::Role;
 use crate::records::document_version::DocumentVersion;
 use crate::signatures::dsse::{Envelope, PublicKey};
-use crate::timestamp::Timestamp;
+use crate::values::canonical::{self, Hex32, InvalidJson};
+use crate::values::edtf::PartialDate;
+use crate::values::timestamp::Timestamp;
 
 /// The id of a command: 16 random bytes. An id is used up when a command with it is accepted, not when one is refused.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -2,8 +2,8 @@
 
 use std::collections::VecDeque;
 
-use crate::canonical::Hex32;
 use crate::signatures::merkle::{Frontier, MerkleLog, Subtree};
+use crate::values::canonical::Hex32;
 
 /// A segment is a complete subtree of this level.
 const SEGMENT_LEVEL: u32 = 12;

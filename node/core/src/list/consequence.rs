@@ -5,7 +5,7 @@ use crate::list::command::{BallotId, Choice, Motion};
 use crate::list::entry_id::EntryId;
 use crate::members::member::MemberId;
 use crate::messages::reason::Reason;
-use crate::timestamp::Timestamp;
+use crate::values::timestamp::Timestamp;
 
 /// What a member might do.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -18,7 +18,7 @@ pub enum Hypothesis {
     NoAnswer(BallotId),
 }
 
-crate::code::codes! {
+crate::values::code::codes! {
     /// What a member can do about an open ballot.
     #[derive(Copy)]
     pub enum BallotAnswer {
@@ -32,7 +32,7 @@ crate::code::codes! {
     }
 }
 
-crate::code::codes! {
+crate::values::code::codes! {
     /// One step of what would happen. They come in order, and an effect belongs to the `EndsNow`, `EndsLater` or `IfAdopted` before it.
     /// `Display` writes the English text that is sent beside the code.
     #[derive(thiserror::Error)]

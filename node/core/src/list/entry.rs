@@ -2,13 +2,13 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::canonical::Hex32;
-use crate::edtf::PartialDate;
 use crate::list::command::{BallotId, Ground, Measure, MeasureStanding};
 use crate::list::entry_id::EntryId;
 use crate::members::member::MemberId;
 use crate::records::record::RecordId;
-use crate::timestamp::Timestamp;
+use crate::values::canonical::Hex32;
+use crate::values::edtf::PartialDate;
+use crate::values::timestamp::Timestamp;
 
 /// Whether an entry is on the list.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

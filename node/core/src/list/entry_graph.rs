@@ -18,7 +18,7 @@ pub use self::tie::{End, EndStatus, Tie};
 use crate::list::export::{PublicEntry, PublicList, PublishedStatus};
 use crate::list::{EntryId, Mergers};
 use crate::subjects::subject::{Link, Slug, SourceRecord, Subject};
-use crate::violation::{FieldProblem, Violations};
+use crate::values::violation::{FieldProblem, Violations};
 
 /// All entries, with their links resolved.
 #[derive(Debug, Default)]

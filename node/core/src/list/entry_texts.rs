@@ -5,14 +5,14 @@
 
 use std::borrow::Borrow;
 
-use crate::canonical::Hex32;
-use crate::edtf::PartialDate;
 use crate::list::entry::Entry;
 use crate::list::entry_id::EntryId;
 use crate::list::publication::{Authority, Publication, PublishedEvent};
 use crate::list::refusal::Refusal;
 use crate::list::state::ListState;
-use crate::timestamp::Timestamp;
+use crate::values::canonical::Hex32;
+use crate::values::edtf::PartialDate;
+use crate::values::timestamp::Timestamp;
 
 /// The texts of an entry's listing and amendments.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

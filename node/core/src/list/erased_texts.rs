@@ -1,9 +1,9 @@
 //! Which texts are erased, for a node that begins at a state and has not seen the commands that erased them.
 
-use crate::canonical::Hex32;
 use crate::list::ballot::BallotState;
 use crate::list::publication::{Authority, Publication};
 use crate::list::state::ListState;
+use crate::values::canonical::Hex32;
 
 impl ListState {
     /// The digests of the texts that every node has erased: those of ballots that were not adopted, and of annulled entries.

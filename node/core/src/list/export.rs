@@ -58,8 +58,8 @@ pub use self::starting_point::{InvalidStartingPoint, StartingPoint};
 pub use self::unproven::{UnprovenExport, UnprovenState};
 pub use self::verified::{CosignedState, ReplayedList, StateUse, VerifiedList};
 use self::verifier::Verifier;
-use crate::canonical;
 use crate::members::genesis::Genesis;
+use crate::values::canonical;
 
 impl ListExport {
     /// Reads a file without verifying it.

@@ -4,12 +4,12 @@
 use proptest::prelude::*;
 
 use super::*;
-use crate::canonical::Hex32;
 use crate::list::{Authority, Choice, Decided, Publication, PublishedEvent, Refusal, Submission};
 use crate::members::member::MemberId;
 use crate::signatures::checkpoint::{Checkpoint, InvalidCheckpoint, SignedCheckpoint};
 use crate::signatures::merkle;
 use crate::testing::{Depth, Federation, History, MemberKeys, member, public_text, tries};
+use crate::values::canonical::Hex32;
 
 /// A history with two entries, by FR and by DE. FR, DE and CA voted for both. Three of four are needed. AU voted against the second.
 fn history() -> History {

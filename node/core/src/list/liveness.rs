@@ -15,7 +15,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::timestamp::Timestamp;
+use crate::values::timestamp::Timestamp;
 
 /// The longest gap between signs of life, and the longest step of list time that is no leap, in microseconds: two hours.
 const GAP_MAX_MICROS: i64 = 2 * 3_600 * 1_000_000;

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::list::entry::EntryStatus;
 use crate::list::entry_id::EntryId;
 use crate::list::state::ListState;
-use crate::timestamp::Timestamp;
+use crate::values::timestamp::Timestamp;
 
 /// Mergers, as steps from the entry that goes to the one that stays. Those of open ballots can form a circle, and every
 /// walk ends all the same.

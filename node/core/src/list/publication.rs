@@ -3,8 +3,6 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::canonical::{self, Hex32};
-use crate::edtf::PartialDate;
 use crate::list::command::{BallotId, Ground, Measure, MeasureId};
 use crate::list::entry_id::EntryId;
 use crate::members::contact::Contact;
@@ -15,7 +13,9 @@ use crate::members::rule::{BallotKind, Rule};
 use crate::members::spiffe::TrustDomain;
 use crate::signatures::dsse::PublicKey;
 use crate::signatures::merkle;
-use crate::timestamp::Timestamp;
+use crate::values::canonical::{self, Hex32};
+use crate::values::edtf::PartialDate;
+use crate::values::timestamp::Timestamp;
 
 /// What is published.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

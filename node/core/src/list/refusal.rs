@@ -1,14 +1,14 @@
 //! Why a command is refused. Every node refuses it for the same reason. A refused command changes nothing and gets no leaf.
 
-use crate::canonical::Hex32;
 use crate::list::command::{CommandId, MeasureId};
 use crate::list::entry_id::EntryId;
 use crate::members::member::MemberId;
 use crate::members::spiffe::TrustDomain;
 use crate::messages::reason::Reason;
 use crate::signatures::dsse::KeyId;
-use crate::timestamp::Timestamp;
-use crate::violation::{FieldProblem, FieldViolation};
+use crate::values::canonical::Hex32;
+use crate::values::timestamp::Timestamp;
+use crate::values::violation::{FieldProblem, FieldViolation};
 
 /// Why a command is not accepted.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

@@ -20,7 +20,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::members::calendar::days_after;
 use crate::members::member::MemberId;
-use crate::timestamp::Timestamp;
+use crate::values::timestamp::Timestamp;
 
 /// The state of a ballot that is decided by reverse silence.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -3,8 +3,8 @@
 use serde::{Serialize, Serializer};
 
 use super::command::{Measure, MeasureId, MeasureStanding};
-use crate::edtf::PartialDate;
 use crate::subjects::subject::Slug;
+use crate::values::edtf::PartialDate;
 use crate::{MemberId, Timestamp};
 
 /// The dates are as precise as the member gave them: `1961`, `1961-02` or `1961-02-07`.

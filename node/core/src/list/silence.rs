@@ -17,15 +17,15 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
-use crate::canonical::Hex32;
-use crate::fault::{self, Fault};
 use crate::list::verdict::{Rejection, Verdict};
 use crate::members::calendar::{
     close_of_working_day, closes_between, months_after, nth_close_after, working_days_between,
 };
 use crate::members::member::MemberId;
 use crate::members::rule::Silence;
-use crate::timestamp::Timestamp;
+use crate::values::canonical::Hex32;
+use crate::values::fault::{self, Fault};
+use crate::values::timestamp::Timestamp;
 
 /// A member's acknowledgement of a ballot.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]

@@ -5,7 +5,6 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::canonical::Hex32;
 use crate::list::ballot::{Ballot, Procedure};
 use crate::list::checked::Checked;
 use crate::list::command::{BallotId, Command, CommandId, MeasureId, Motion};
@@ -21,7 +20,8 @@ use crate::members::roster::members::Roster;
 use crate::members::rule::{self, BallotKind};
 use crate::records::record::RecordId;
 use crate::signatures::merkle::MerkleLog;
-use crate::timestamp::Timestamp;
+use crate::values::canonical::Hex32;
+use crate::values::timestamp::Timestamp;
 
 /// What an accepted command did.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

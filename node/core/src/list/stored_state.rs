@@ -8,7 +8,6 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use crate::canonical::{self, Hex32, InvalidJson};
 use crate::list::ballot::Ballot;
 use crate::list::command::{BallotId, MeasureId};
 use crate::list::command_log::{CommandLog, SEGMENT_COMMANDS};
@@ -22,7 +21,8 @@ use crate::members::genesis::Genesis;
 use crate::members::member::MemberId;
 use crate::members::roster::members::RosterDocument;
 use crate::records::record::RecordId;
-use crate::timestamp::Timestamp;
+use crate::values::canonical::{self, Hex32, InvalidJson};
+use crate::values::timestamp::Timestamp;
 
 const FORMAT: &str = "comity-list-state/1";
 

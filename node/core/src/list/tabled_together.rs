@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use crate::list::{Ground, Motion};
 use crate::members::member::MemberId;
 use crate::members::rule::BallotKind;
-use crate::timestamp::Timestamp;
+use crate::values::timestamp::Timestamp;
 
 /// The longest time between two ballots of a group. List time advances in steps, and one can fall into a set.
 const GAP_MAX_SECONDS: i64 = 15 * 60;

@@ -17,9 +17,9 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use serde::{Deserialize, Serialize};
 
-use crate::canonical::Hex32;
 use crate::list::command::{BallotId, Command, CommandId};
-use crate::timestamp::Timestamp;
+use crate::values::canonical::Hex32;
+use crate::values::timestamp::Timestamp;
 
 const DAY_MICROS: i64 = 24 * 3_600 * 1_000_000;
 const REMEMBERED_DAYS: i64 = 30;

@@ -6,7 +6,7 @@ use jiff::tz::TimeZone;
 use jiff::{Span, ToSpan as _};
 
 use crate::members::rule::DaysOff;
-use crate::timestamp::Timestamp;
+use crate::values::timestamp::Timestamp;
 
 fn date_of(instant: Timestamp) -> Date {
     instant.to_jiff().to_zoned_datetime(TimeZone::UTC).date()

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::subjects::subject::check_text;
-use crate::violation::{Cause, FieldProblem, Violations};
+use crate::values::violation::{Cause, FieldProblem, Violations};
 
 /// At least one of the three must be given. The address is printed, used in links and copied by others. So it must not contain markup or
 /// line breaks, and links must be to `https` pages.

@@ -5,15 +5,15 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
-use crate::canonical::{self, Hex32};
 use crate::members::contact::Contact;
 use crate::members::member::MemberId;
 use crate::members::rule::{self, Rules};
 use crate::members::spiffe::TrustDomain;
 use crate::records::marking::Tier;
 use crate::signatures::dsse::PublicKey;
-use crate::timestamp::Timestamp;
-use crate::violation::{FieldProblem, Violations};
+use crate::values::canonical::{self, Hex32};
+use crate::values::timestamp::Timestamp;
+use crate::values::violation::{FieldProblem, Violations};
 
 /// A row of the roster: a member or a recipient.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

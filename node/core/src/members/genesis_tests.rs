@@ -1,7 +1,7 @@
 use super::*;
-use crate::canonical::Hex32;
 use crate::members::rule::{Fraction, Rule, Silence};
 use crate::testing;
+use crate::values::canonical::Hex32;
 
 #[test]
 fn a_quorum_is_rounded_up() {

@@ -7,9 +7,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::Serialize;
 
 pub use self::name::{GroupName, InvalidGroupName, InvalidPartyOrGroup, PartyOrGroup};
-use crate::canonical::Hex32;
 use crate::members::member::MemberId;
 use crate::members::roster::{MemberStatus, Roster};
+use crate::values::canonical::Hex32;
 
 /// A group, compared with the current roster.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]

@@ -9,10 +9,10 @@ use serde::{Deserialize, Serialize};
 
 use crate::audit::access::AccessedResource;
 use crate::audit::access::certificate::KEY_PREFIX;
-use crate::canonical::Hex32;
 use crate::members::spiffe::{Role, SpiffeId};
 use crate::messages::rpc::{Admits, Rpc};
-use crate::violation::{Cause, FieldProblem, Violations};
+use crate::values::canonical::Hex32;
+use crate::values::violation::{Cause, FieldProblem, Violations};
 
 /// The document's name in the access log and in approvals.
 pub const PINS: &str = "pins";
@@ -114,7 +114,7 @@ impl Pins {
             let problem = FieldProblem::TooLarge { bytes: bytes.len(), max: Self::MAX_BYTES };
             return Err(Violations::one("document", problem));
         }
-        let pins: Self = crate::canonical::from_slice(bytes)?;
+        let pins: Self = crate::values::canonical::from_slice(bytes)?;
         pins.check().map(|()| pins)
     }
 

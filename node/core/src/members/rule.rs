@@ -14,7 +14,7 @@ pub use self::ballot_kind::{BallotKind, InvalidBallotKind};
 pub use self::days_off::{DaysOff, InvalidDaysOff};
 pub use self::fraction::Fraction;
 pub use self::silence::Silence;
-use crate::violation::{FieldProblem, Violations};
+use crate::values::violation::{FieldProblem, Violations};
 
 /// The newest version of the rules that this software supports.
 pub(crate) const SUPPORTED_VERSION: u32 = 4;

@@ -4,8 +4,8 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use crate::count::counted;
 use crate::messages::warning::Warning;
+use crate::values::count::counted;
 
 /// A warning is given this many days before a disk is full.
 pub const DISK_WARNED_DAYS: u64 = 42;

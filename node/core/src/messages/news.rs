@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use crate::list::{BallotId, BallotState, Delisting, EntryId, EntryStatus, ListState, Motion};
 use crate::members::member::MemberId;
 use crate::records::record::RecordId;
-use crate::timestamp::Timestamp;
+use crate::values::timestamp::Timestamp;
 
 /// For how long an event is news.
 pub const NEWS_DAYS: i64 = 14;
@@ -22,7 +22,7 @@ const GAP_MAX_MICROS: i64 = 15 * 60 * 1_000_000;
 /// Up to this many like events keep a line each.
 const SEPARATE_MAX: usize = 3;
 
-crate::code::codes! {
+crate::values::code::codes! {
     #[derive(Copy, PartialOrd, Ord)]
     pub enum NewsKind {
         ProposalShared = "PROPOSAL_SHARED",

@@ -1,6 +1,6 @@
 //! Why the last call to another member's node failed, as the status of a node shows it.
 
-crate::code::codes! {
+crate::values::code::codes! {
     /// Why the exchange with a partner was interrupted. Each `cause` is in English.
     #[derive(thiserror::Error)]
     pub enum ExchangeProblem {
@@ -27,7 +27,7 @@ crate::code::codes! {
     }
 }
 
-crate::code::codes! {
+crate::values::code::codes! {
     /// Why a member did not report on this node's access log, or did not cosign it. Each `cause` is in English.
     #[derive(thiserror::Error)]
     pub enum WitnessProblem {

@@ -8,17 +8,17 @@ use std::sync::LazyLock;
 use jiff::civil::Date;
 
 use crate::audit::access::certificate::Port;
-use crate::code::Code as _;
 use crate::list::{BallotId, EntryId, Measure, Motion};
 use crate::members::party_group::GroupName;
 use crate::official::gaps::GapKind;
-use crate::quarter::Quarter;
 use crate::sharing::dossier::DossierChange;
 use crate::sharing::no_access::NoAccess;
 use crate::subjects::subject::{Slug, SourceRecord};
+use crate::values::code::Code as _;
+use crate::values::quarter::Quarter;
 use crate::{MemberId, RecordId, SpiffeId, Timestamp};
 
-crate::code::codes! {
+crate::values::code::codes! {
     /// What is to be done. Of two tasks with the same deadline, the kind that stands first here comes first. If a task
     /// stands for several items, the arguments are those of the first.
     #[derive(thiserror::Error)]
@@ -398,7 +398,7 @@ crate::words! {
     }
 }
 
-crate::code::codes! {
+crate::values::code::codes! {
     /// Why a list of tasks may lack some.
     #[derive(Copy, thiserror::Error)]
     pub enum Incomplete {

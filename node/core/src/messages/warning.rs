@@ -8,14 +8,14 @@ use crate::members::member::MemberId;
 use crate::members::party_group::GroupName;
 use crate::signatures::dsse::KeyId;
 use crate::subjects::subject::Slug;
-use crate::timestamp::Timestamp;
+use crate::values::timestamp::Timestamp;
 
 /// How many days before an expiry the first and the second warning are given.
 pub const WARNED_DAYS: [u32; 2] = [14, 7];
 
 const DAY_S: i64 = 86_400;
 
-crate::code::codes! {
+crate::values::code::codes! {
     /// `left_s` is the time until an expiry, and negative after it. `ahead_s` is negative for a clock that is behind.
     pub enum Warning {
         CertificateExpires = "CERTIFICATE_ENDS" { at: Timestamp, left_s: i64 },

@@ -8,11 +8,12 @@ use serde::{Deserialize, Serialize};
 
 pub use self::list_traits::{marks_weak_aliases, may_have_added_columns};
 pub use self::shrinking::{LostSource, Unread, has_shrunk};
-use crate::edtf::PartialDate;
+use crate::Timestamp;
 use crate::list::Measure;
 use crate::subjects::subject::{Slug, SourceRecord, Subject, check_prose, check_text};
-use crate::violation::{FieldProblem, Violations};
-use crate::{Timestamp, canonical};
+use crate::values::canonical;
+use crate::values::edtf::PartialDate;
+use crate::values::violation::{FieldProblem, Violations};
 
 /// What a record imposes whose list denies each sanction that it has a column for.
 pub const NO_SANCTION: &str = "no_sanction";

@@ -12,11 +12,11 @@ use serde::{Deserialize, Serialize};
 use self::index::Index;
 pub use self::preview::{Preview, RulePreview};
 pub use self::rules::{Concern, Exclude, Include};
-use crate::canonical;
 use crate::official::same_subject::{Group, Groups, Profile};
 use crate::subjects::subject::{Programme, Subject, check_prose, check_text};
 use crate::text::phrases::Phrase;
-use crate::violation::{FieldProblem, Violations};
+use crate::values::canonical;
+use crate::values::violation::{FieldProblem, Violations};
 
 /// A subject is in scope if one of its records is included and none is excluded.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]

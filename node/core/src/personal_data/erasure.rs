@@ -6,7 +6,7 @@ use crate::list::{BallotId, EntryId};
 use crate::sharing::dossier::Addressee;
 use crate::{MemberId, RecordId};
 
-crate::code::codes! {
+crate::values::code::codes! {
     /// Why a record cannot be erased now. The English text ends with what to do.
     #[derive(thiserror::Error)]
     pub enum ErasureObstacle {
@@ -36,7 +36,7 @@ crate::code::codes! {
     }
 }
 
-crate::code::codes! {
+crate::values::code::codes! {
     /// Something that an erasure does not remove.
     #[derive(thiserror::Error)]
     pub enum ErasureResidue {
@@ -76,7 +76,7 @@ crate::code::codes! {
     }
 }
 
-crate::code::serialized_as_raw!(ErasureResidue);
+crate::values::code::serialized_as_raw!(ErasureResidue);
 
 /// What becomes of one of several records that are erased together.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -34,7 +34,7 @@ crate::words! {
     }
 }
 
-crate::code::codes! {
+crate::values::code::codes! {
     /// What a search has read. The counts are of what the reader is cleared for.
     #[derive(thiserror::Error)]
     pub enum Searched {
@@ -55,7 +55,7 @@ crate::code::codes! {
     }
 }
 
-crate::code::codes! {
+crate::values::code::codes! {
     /// What a search does not read.
     #[derive(thiserror::Error)]
     pub enum NotSearched {

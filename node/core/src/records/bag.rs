@@ -4,8 +4,8 @@
 
 use std::collections::BTreeSet;
 
-use crate::canonical::Hex32;
 use crate::sha256;
+use crate::values::canonical::Hex32;
 
 /// A file that was delivered. Manifests, and a bag's other files outside `data`, only describe these.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]

@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 pub use self::person::Person;
 use crate::members::spiffe::SpiffeId;
 use crate::records::marking::{Compartment, Marking, Tier};
-use crate::violation::{Cause, FieldProblem, Violations};
+use crate::values::violation::{Cause, FieldProblem, Violations};
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -80,7 +80,7 @@ impl People {
                 FieldProblem::TooLarge { bytes: bytes.len(), max: Self::MAX_BYTES },
             ));
         }
-        let people: Self = crate::canonical::from_slice(bytes)?;
+        let people: Self = crate::values::canonical::from_slice(bytes)?;
         let mut violations = Violations::default();
         if people.people.len() > Self::MAX_PEOPLE {
             violations.push(

@@ -10,8 +10,8 @@ use crate::list::EntryId;
 use crate::records::marking::Marking;
 use crate::records::record::RecordId;
 use crate::subjects::subject::check_prose;
-use crate::timestamp::Timestamp;
-use crate::violation::{FieldProblem, Violations};
+use crate::values::timestamp::Timestamp;
+use crate::values::violation::{FieldProblem, Violations};
 
 /// The longest text that people may add.
 pub const NOTE_MAX_CHARS: usize = 4_000;

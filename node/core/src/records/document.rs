@@ -34,7 +34,6 @@ pub use recall::Recall;
 pub use stance::Stance;
 pub use title::Title;
 
-use crate::canonical::{self, InvalidJson};
 use crate::members::member::MemberId;
 use crate::records::delisting::{DelistingRefusal, DelistingRequest};
 pub use crate::records::document_version::DocumentVersion;
@@ -42,7 +41,8 @@ use crate::records::marking::Marking;
 use crate::records::proposal::{Proposal, ProposalRead};
 use crate::records::record::{RecordId, RecordKind};
 use crate::records::record_kinds::record_kinds;
-use crate::violation::{Cause, FieldProblem, Violations};
+use crate::values::canonical::{self, InvalidJson};
+use crate::values::violation::{Cause, FieldProblem, Violations};
 use content::{Content, Named};
 
 macro_rules! documents {

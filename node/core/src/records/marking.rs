@@ -13,7 +13,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 pub use self::tier::{InvalidTier, Tier};
 use crate::members::member::MemberId;
-use crate::violation::{FieldProblem, Violations};
+use crate::values::violation::{FieldProblem, Violations};
 
 /// A restriction on what a receiver may do with a record.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -90,7 +90,7 @@ impl Serialize for Compartment {
 
 impl<'de> Deserialize<'de> for Compartment {
     fn deserialize<D: Deserializer<'de>>(d: D) -> Result<Self, D::Error> {
-        crate::canonical::parse_str(d)
+        crate::values::canonical::parse_str(d)
     }
 }
 
@@ -260,14 +260,14 @@ mod tests {
 
         #[test]
         fn survives_json(a in marking()) {
-            let bytes = crate::canonical::to_vec(&a);
-            prop_assert_eq!(crate::canonical::from_slice::<Marking>(&bytes).unwrap(), a);
+            let bytes = crate::values::canonical::to_vec(&a);
+            prop_assert_eq!(crate::values::canonical::from_slice::<Marking>(&bytes).unwrap(), a);
         }
     }
 
     #[test]
     fn a_marking_is_written_as_on_documents() {
-        let marking: Marking = crate::canonical::from_slice(
+        let marking: Marking = crate::values::canonical::from_slice(
             br#"{"tier":"top_secret","caveats":["orcon"],"compartments":["TIGER"],"releasable_to":["DE","AU"]}"#,
         )
         .unwrap();

@@ -13,12 +13,12 @@ use serde::{Deserialize, Serialize};
 pub use self::event::SubjectEvent;
 pub use self::involvement::Involvement;
 pub use self::translation::Translation;
-use crate::edtf::DateRange;
 use crate::list::command::measure::Measure;
 use crate::records::document_version::DocumentVersion;
 use crate::records::marking::Marking;
 use crate::subjects::subject::{CountryCode, Slug, Subject, check_prose, check_text};
-use crate::violation::{Cause, FieldProblem, Violations};
+use crate::values::edtf::DateRange;
+use crate::values::violation::{Cause, FieldProblem, Violations};
 
 /// A complete proposal. When it is tabled, all members see its public part. Only those who may read the record see `assessment`, and only
 /// those who may read sources see `sources`.
@@ -218,7 +218,7 @@ impl Proposal {
                 FieldProblem::TooLarge { bytes: bytes.len(), max: Self::MAX_BYTES },
             ));
         }
-        let proposal: Self = crate::canonical::from_slice(bytes)?;
+        let proposal: Self = crate::values::canonical::from_slice(bytes)?;
         proposal.check()?;
         Ok(proposal)
     }
@@ -317,7 +317,7 @@ impl PublicPart {
                 FieldProblem::TooLarge { bytes: bytes.len(), max: Self::MAX_BYTES },
             ));
         }
-        let part: Self = crate::canonical::from_slice(bytes)?;
+        let part: Self = crate::values::canonical::from_slice(bytes)?;
         let mut violations = Violations::default();
         part.check_into(&mut violations);
         violations.into_result()?;

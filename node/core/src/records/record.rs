@@ -5,9 +5,9 @@ use std::str::FromStr;
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use crate::canonical::parse_str;
 use crate::members::member::MemberId;
 use crate::records::record_kinds::record_kinds;
+use crate::values::canonical::parse_str;
 
 macro_rules! record_kind {
     ($($(#[$what:meta])* $kind:ident, $name:literal, $letter:literal, $document:ty, $read:ty;)+) => {
@@ -206,7 +206,7 @@ impl FromStr for VersionId {
 
 impl fmt::Display for VersionId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        crate::canonical::write_hex(&self.0, &mut [0; 32], f)
+        crate::values::canonical::write_hex(&self.0, &mut [0; 32], f)
     }
 }
 

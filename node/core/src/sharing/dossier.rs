@@ -114,7 +114,7 @@ impl Selection {
     }
 }
 
-crate::code::codes! {
+crate::values::code::codes! {
     /// Why a record that concerns a dossier is not in it. It is worked out for each reader, and never stored.
     #[derive(thiserror::Error)]
     pub enum WhyOmitted {
@@ -154,7 +154,7 @@ impl From<&Omission> for WhyOmitted {
     }
 }
 
-crate::code::codes! {
+crate::values::code::codes! {
     /// What has happened after a dossier was written.
     #[derive(thiserror::Error)]
     pub enum DossierChange {
@@ -233,4 +233,4 @@ impl DossierChange {
     }
 }
 
-crate::code::serialized_as_raw!(DossierChange);
+crate::values::code::serialized_as_raw!(DossierChange);

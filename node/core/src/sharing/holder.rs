@@ -3,7 +3,7 @@
 use crate::members::member::MemberId;
 use crate::records::record::VersionId;
 use crate::sharing::release::ReleaseLevel;
-use crate::timestamp::Timestamp;
+use crate::values::timestamp::Timestamp;
 
 /// A copy that a party has, or may have. While a change is on its way, a party can be the holder of two.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -10,9 +10,9 @@ use crate::records::marking::Tier;
 use crate::records::record::RecordId;
 use crate::sharing::no_access::{NoAccess, PAUSED};
 use crate::sharing::release::ReleaseLevel;
-use crate::timestamp::Timestamp;
+use crate::values::timestamp::Timestamp;
 
-crate::code::codes! {
+crate::values::code::codes! {
     #[derive(thiserror::Error)]
     pub enum Obstacle {
         #[error("it is a record of {originator}: only {originator} can release it")]

@@ -2,10 +2,10 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::canonical::Hex32;
 use crate::members::member::MemberId;
 use crate::records::record::RecordId;
 use crate::sharing::release::ReleaseLevel;
+use crate::values::canonical::Hex32;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]

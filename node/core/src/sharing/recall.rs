@@ -7,12 +7,12 @@ use ed25519_dalek::{SigningKey, VerifyingKey};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use crate::canonical::{self, Hex32};
 use crate::members::member::MemberId;
 use crate::records::record::RecordId;
 use crate::sharing::view::RefusedPage;
 use crate::signatures::dsse::Envelope;
-use crate::timestamp::Timestamp;
+use crate::values::canonical::{self, Hex32};
+use crate::values::timestamp::Timestamp;
 
 /// The statement that an originator's node signs to recall a record. It does not contain the reason.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

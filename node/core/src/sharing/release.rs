@@ -6,7 +6,7 @@ use crate::members::member::MemberId;
 use crate::records::document_version::DocumentVersion;
 use crate::records::marking::{Marking, Tier};
 use crate::records::record::{RecordId, RecordKind};
-use crate::timestamp::Timestamp;
+use crate::values::timestamp::Timestamp;
 
 /// How much of a record a party may have. Each level adds a document.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]

@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 
-use crate::code::{Code as _, RawCode};
 use crate::members::member::MemberId;
 use crate::records::record::RecordId;
 use crate::sharing::obstacle::Obstacle;
 use crate::sharing::release::ReleaseLevel;
+use crate::values::code::{Code as _, RawCode};
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]

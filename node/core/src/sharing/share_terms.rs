@@ -4,8 +4,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::canonical::Hex32;
 use crate::records::document::{IntendedUse, Purpose};
+use crate::values::canonical::Hex32;
 use crate::{RecordId, Timestamp, VersionId};
 
 /// The terms of a share, a grant or a copy. The default has no purpose and no end.

@@ -5,8 +5,8 @@ use std::fmt;
 use ed25519_dalek::{Signature as Ed25519Signature, Signer as _, SigningKey, VerifyingKey};
 use signed_note::{Note, Signature, key_id};
 
-use crate::canonical::Hex32;
-use crate::timestamp::Timestamp;
+use crate::values::canonical::Hex32;
+use crate::values::timestamp::Timestamp;
 
 /// Signature type 0x01 of signed-note: Ed25519, by the log itself.
 const ED25519: u8 = 0x01;

@@ -11,7 +11,7 @@ use base64::engine::general_purpose::STANDARD;
 use ed25519_dalek::{Signature, Signer as _, SigningKey, VerifyingKey};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use crate::canonical;
+use crate::values::canonical;
 
 /// The first 8 bytes of the SHA-256 of a public key, in hexadecimal. It only says which key to try.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -19,7 +19,7 @@ pub struct KeyId([u8; 8]);
 
 impl KeyId {
     pub fn of(key: &VerifyingKey) -> Self {
-        let digest = crate::digest::sha256(key.as_bytes());
+        let digest = crate::values::digest::sha256(key.as_bytes());
         let mut id = [0; 8];
         for (to, from) in id.iter_mut().zip(digest) {
             *to = from;

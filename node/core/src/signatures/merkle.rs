@@ -6,8 +6,8 @@
 
 use tlog_tiles::tlog::{self, Hash, HashReader};
 
-use crate::canonical::Hex32;
-use crate::digest::{sha256, sha256_of};
+use crate::values::canonical::Hex32;
+use crate::values::digest::{sha256, sha256_of};
 
 /// The hash of a leaf: `SHA-256(0x00 || data)`.
 pub fn leaf_hash(data: &[u8]) -> Hex32 {

@@ -23,8 +23,8 @@ pub use self::source_record::{InvalidSourceRecord, SourceRecord};
 pub(crate) use self::text::{check_prose, check_text};
 use self::text::{optional, short};
 pub use self::typed_country::state_name;
-use crate::edtf::{DateRange, PartialDate};
-use crate::violation::{FieldProblem, Violations};
+use crate::values::edtf::{DateRange, PartialDate};
+use crate::values::violation::{FieldProblem, Violations};
 
 /// The kind of subject. In FollowTheMoney, this is the schema.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -150,7 +150,7 @@ impl Serialize for Script {
 
 impl<'de> Deserialize<'de> for Script {
     fn deserialize<D: Deserializer<'de>>(d: D) -> Result<Self, D::Error> {
-        crate::canonical::parse_str(d)
+        crate::values::canonical::parse_str(d)
     }
 }
 

@@ -5,13 +5,13 @@ use crate::audit::access::bundle::{self, Header, OlderHead, Shape};
 use crate::audit::access::{
     AccessLeaf, AccessRecord, AccessedResource, ExchangedPage, PAGE_RECEIVED, PAGE_SENT, log_origin,
 };
-use crate::canonical::Hex32;
 use crate::members::genesis::Genesis;
 use crate::members::member::MemberId;
 use crate::records::record::{RecordId, RecordKind, VersionId};
 use crate::signatures::checkpoint::{Checkpoint, SignedCheckpoint};
 use crate::signatures::merkle::MerkleLog;
-use crate::timestamp::Timestamp;
+use crate::values::canonical::Hex32;
+use crate::values::timestamp::Timestamp;
 
 /// The log of one member of a [`Federation`]. Leaf `n` always has the same salts.
 #[derive(Debug, Clone)]

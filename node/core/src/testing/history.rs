@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use crate::canonical::Hex32;
 use crate::list::export::{
     ExportedAnnulments, ExportedCommands, ExportedPublication, ExportedText, ListExport, annulling_leaves,
 };
@@ -16,6 +15,7 @@ use crate::signatures::checkpoint::{Checkpoint, SignedCheckpoint};
 use crate::signatures::dsse::Envelope;
 use crate::signatures::merkle::{self, MerkleLog};
 use crate::testing::{Federation, Snapshot, ballot_id, proposal_id};
+use crate::values::canonical::Hex32;
 
 /// What an export contains.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -1,6 +1,5 @@
 //! Short forms of members' commands, for tests.
 
-use crate::canonical::Hex32;
 use crate::list::{
     Accepted, Acknowledge, AttachMeasure, BallotId, ChangeContact, Choice, Command, CommandId, EndMeasure,
     EnrollPerson, EntryId, ExtendHold, Hold, LiftHold, Measure, Motion, Object, Refusal, RequireSignatures, Review,
@@ -11,7 +10,8 @@ use crate::members::member::MemberId;
 use crate::members::spiffe::Role;
 use crate::signatures::dsse::PublicKey;
 use crate::testing::{Federation, History, ballot_id, public_text, statement_text};
-use crate::timestamp::Timestamp;
+use crate::values::canonical::Hex32;
+use crate::values::timestamp::Timestamp;
 
 /// A command without its member and id.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -2,14 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::canonical::Hex32;
 use crate::list::{Attestation, Ballot, BallotId, CommandId, Entry, EntryId, ListState, MeasureId};
 use crate::members::member::MemberId;
 use crate::members::roster::MemberState;
 use crate::members::rule::Rules;
 use crate::members::spiffe::TrustDomain;
 use crate::records::record::RecordId;
-use crate::timestamp::Timestamp;
+use crate::values::canonical::Hex32;
+use crate::values::timestamp::Timestamp;
 
 /// Two states are equal if their snapshots are.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -6,7 +6,7 @@ use crate::members::member::MemberId;
 use crate::members::party_group::GroupName;
 use crate::messages::warning::{ClockEvidence, UnreportedCause, Warning};
 use crate::signatures::dsse::KeyId;
-use crate::timestamp::Timestamp;
+use crate::values::timestamp::Timestamp;
 
 /// At least one warning of each code. `text` stands for every cause, path and setting.
 pub fn warnings(text: &str) -> Vec<Warning> {

@@ -1,7 +1,7 @@
 //! What a caller gives to the task that writes.
 
 use comity_core::audit::access::{AccessLeaf, AccessRecord, ArchivedSegment};
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 use tokio::sync::oneshot;
 
 use crate::access_log::index::SearchKeys;

@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use comity_core::audit::access::AccessLeaf;
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 
 use crate::access_log::filter::Order;
 use crate::access_log::packed;

@@ -4,8 +4,8 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use comity_core::canonical::Hex32;
 use comity_core::signatures::merkle::{Frontier, Subtree};
+use comity_core::values::canonical::Hex32;
 use tlog_tiles::tlog::{self, Hash, HashReader};
 
 use crate::access_log::handle::AccessLog;

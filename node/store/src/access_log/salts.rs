@@ -2,7 +2,7 @@
 
 use std::cell::RefCell;
 
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 
 const LEAVES_AT_ONCE: usize = 64;
 

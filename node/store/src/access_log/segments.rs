@@ -4,8 +4,8 @@
 use std::ops::Range;
 
 use comity_core::audit::access::{AccessRecord, ArchivedSegment};
-use comity_core::canonical::Hex32;
 use comity_core::signatures::merkle::Frontier;
+use comity_core::values::canonical::Hex32;
 
 use crate::access_log::append::DeclaredChange;
 use crate::access_log::filter::{AccessFilter, Order};

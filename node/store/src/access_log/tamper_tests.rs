@@ -6,10 +6,10 @@ mod kept;
 use std::path::Path;
 
 use comity_core::audit::access::{AccessRecord, AccessedResource};
-use comity_core::canonical::Hex32;
 use comity_core::signatures::checkpoint::SignedCheckpoint;
 use comity_core::signatures::merkle::{self, Frontier};
 use comity_core::testing::tries;
+use comity_core::values::canonical::Hex32;
 use ed25519_dalek::SigningKey;
 use sqlx::sqlite::SqliteConnectOptions;
 use sqlx::{AssertSqlSafe, ConnectOptions as _, Connection as _, Row as _, SqliteConnection};

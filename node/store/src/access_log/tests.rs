@@ -3,9 +3,9 @@ mod search;
 mod superseded;
 
 use comity_core::audit::access::{AccessRecord, AccessedResource, DeclaredLoss, Outcome};
-use comity_core::canonical::Hex32;
 use comity_core::signatures::checkpoint::SignedCheckpoint;
 use comity_core::signatures::merkle;
+use comity_core::values::canonical::Hex32;
 use ed25519_dalek::SigningKey;
 
 use super::*;

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use comity_core::audit::access::{AccessLeaf, AccessRecord, InvalidLeaf};
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 use sqlx::sqlite::SqliteError;
 
 use crate::error::StoreError;

@@ -3,9 +3,9 @@
 use std::ops::Range;
 
 use comity_core::audit::access::{AccessLeaf, ArchivedSegment, InvalidLeaf};
-use comity_core::canonical::Hex32;
 use comity_core::signatures::checkpoint::SignedCheckpoint;
 use comity_core::signatures::merkle::Frontier;
+use comity_core::values::canonical::Hex32;
 
 use crate::access_log::handle::AccessLog;
 use crate::access_log::index::{Run, SearchKeys};

@@ -3,9 +3,9 @@
 use comity_core::approvals::action::{Action, RecallAction};
 use comity_core::approvals::approval::ApprovalKind;
 use comity_core::approvals::outcome::Outcome;
-use comity_core::canonical;
-use comity_core::code::Code as _;
 use comity_core::personal_data::erased_record::{ERASED_TEXT, ErasedRecord};
+use comity_core::values::canonical;
+use comity_core::values::code::Code as _;
 
 use crate::approvals::items::{ITEM_OUTCOME, number};
 use crate::approvals::outcome::StoredOutcome;

@@ -1,8 +1,8 @@
 //! The outcome of an approval, as it is stored.
 
 use comity_core::approvals::outcome::Outcome;
-use comity_core::canonical;
-use comity_core::code::{Code as _, RawCode};
+use comity_core::values::canonical;
+use comity_core::values::code::{Code as _, RawCode};
 use serde::{Deserialize, Serialize};
 
 /// Begins an outcome that is stored as JSON. Released versions stored the English text alone, and no UTF-8 has this byte.

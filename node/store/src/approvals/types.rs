@@ -6,8 +6,9 @@ use std::str::FromStr;
 use comity_core::approvals::action::Action;
 use comity_core::approvals::approval::{ApprovalKind, LateEffect};
 use comity_core::approvals::outcome::Outcome;
-use comity_core::canonical::Hex32;
-use comity_core::{KeyId, SpiffeId, Timestamp, VersionId, canonical};
+use comity_core::values::canonical;
+use comity_core::values::canonical::Hex32;
+use comity_core::{KeyId, SpiffeId, Timestamp, VersionId};
 
 use crate::approvals::outcome::StoredOutcome;
 use crate::error::StoreError;

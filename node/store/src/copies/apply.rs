@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::canonical::Hex32;
 use comity_core::sharing::view::{Change, DiscoverView, PageItem, SealedItem, ViewName};
+use comity_core::values::canonical::Hex32;
 use comity_core::{Marking, MemberId, RecordId, RecordKind, Timestamp, VersionId};
 
 use super::item::{discover_of, open_item, seal_item};

@@ -1,7 +1,7 @@
 //! The item in the row of a copy.
 
-use comity_core::canonical::Hex32;
 use comity_core::sharing::view::{Change, DiscoverView, PageItem, SealedItem, ViewName};
+use comity_core::values::canonical::Hex32;
 
 use crate::columns;
 use crate::error::StoreError;

@@ -4,8 +4,8 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::canonical;
 use comity_core::list::EntryId;
+use comity_core::values::canonical;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 

@@ -5,8 +5,9 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use comity_core::official::designation::{Designation, LostSource, has_shrunk};
+use comity_core::sha256;
 use comity_core::subjects::subject::Slug;
-use comity_core::{canonical, sha256};
+use comity_core::values::canonical;
 use tokio::sync::{Mutex, OwnedMutexGuard};
 
 use crate::boxed::boxed;

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::edtf::PartialDate;
 use comity_core::official::designation::{Designation, Unread};
 use comity_core::subjects::subject::Slug;
+use comity_core::values::edtf::PartialDate;
 use comity_core::{MemberId, SpiffeId, Timestamp};
 
 use crate::columns;

@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::canonical::Hex32;
 use comity_core::sharing::release::ReleaseLevel;
+use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 
 use super::types::{Decided, Numbered, OutboxError, ReleasedChange};

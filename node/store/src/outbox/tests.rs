@@ -1,6 +1,6 @@
 use comity_core::VersionId;
-use comity_core::canonical::Hex32;
 use comity_core::sharing::release::ReleaseLevel;
+use comity_core::values::canonical::Hex32;
 
 use super::*;
 use crate::test_store::{TestStore, at, member, record, version};

@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 use std::fmt;
 use std::sync::Arc;
 
-use comity_core::canonical::Hex32;
 use comity_core::records::document::{DocumentVersion, LinkTarget};
 use comity_core::sharing::release::ReleaseLevel;
 use comity_core::sharing::share_row::{ReportedCopy, StoredShare};
+use comity_core::values::canonical::Hex32;
 use comity_core::{Marking, MemberId, RecordId, Timestamp, VersionId};
 
 use crate::error::StoreError;

@@ -61,7 +61,10 @@ async fn a_recall_reaches_everybody_who_ever_received_it_and_nobody_else() {
         assert!(outbox.pending(member(party), None, 10).await.unwrap().iter().any(|q| q.record == id), "{party}");
     }
     let records = test.store.records();
-    records.mark_all_tabled(vec![(id, version(1), comity_core::canonical::Hex32([1; 32]))], at(9)).await.unwrap();
+    records
+        .mark_all_tabled(vec![(id, version(1), comity_core::values::canonical::Hex32([1; 32]))], at(9))
+        .await
+        .unwrap();
     // A ballot can open after the recall, which stays in force.
     let tabled = records.get(id).await.unwrap().unwrap();
     assert!(tabled.ballot.is_some());

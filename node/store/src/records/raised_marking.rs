@@ -1,6 +1,6 @@
 //! Records whose marking was raised after the backup from which the store comes.
 
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 use comity_core::{Marking, VersionId};
 
 use super::types::{RecordState, Revision, StoredRecord};

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::canonical::Hex32;
 use comity_core::sharing::share_row::ShareEvent;
+use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, RecordId, VersionId};
 
 use super::rows::{self, LostVersionState};

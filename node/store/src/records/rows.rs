@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::canonical::Hex32;
 use comity_core::records::document::Document;
 use comity_core::sharing::share_row::StoredShare;
 use comity_core::sharing::view::Views;
+use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 
 use super::types::{LostVersion, NewRecord, RecordError, RecordState, Revision, StoredRecord, VersionInfo};

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 use comity_core::{RecordId, Timestamp, VersionId};
 
 use crate::boxed::boxed;

@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::str::FromStr;
 
-use comity_core::canonical::Hex32;
 use comity_core::records::document::Document;
 use comity_core::sharing::share_row::StoredShare;
+use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, RecordId, SpiffeId, Timestamp, VersionId};
 
 use crate::error::StoreError;

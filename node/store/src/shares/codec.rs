@@ -7,7 +7,8 @@ use comity_core::sharing::share_row::{
     GivenShare, LostTakeBack, Onward, Report, ReportedCopy, ShareCap, ShareDecision, ShareRow, StoredShare, TakingBack,
 };
 use comity_core::sharing::share_terms::EndedTerms;
-use comity_core::{MemberId, RecordId, Timestamp, VersionId, canonical};
+use comity_core::values::canonical;
+use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 
 use crate::columns::{self, sql_int};
 use crate::error::StoreError;

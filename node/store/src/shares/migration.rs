@@ -8,7 +8,8 @@ use comity_core::list::EntryId;
 use comity_core::sharing::release::ReleaseLevel;
 use comity_core::sharing::share_row::{ShareCap, ShareDecision, ShareRow};
 use comity_core::sharing::share_terms::EndedTerms;
-use comity_core::{MemberId, RecordId, canonical};
+use comity_core::values::canonical;
+use comity_core::{MemberId, RecordId};
 use serde::Deserialize;
 
 use super::codec::UNREADABLE_TERMS;

@@ -1,6 +1,6 @@
 use std::path::Path;
 
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 use comity_testkit::{Need, SAVED_RUNS, need, unpack_saved_run};
 use sqlx::{AssertSqlSafe, ConnectOptions as _, Connection as _, SqliteConnection};
 use tempfile::TempDir;

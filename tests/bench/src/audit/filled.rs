@@ -3,8 +3,8 @@
 use std::path::Path;
 
 use comity_core::audit::access::AccessLeaf;
-use comity_core::canonical::Hex32;
 use comity_core::signatures::merkle::Frontier;
+use comity_core::values::canonical::Hex32;
 use comity_tests::Problem;
 use ed25519_dalek::SigningKey;
 use sqlx::sqlite::{SqliteConnectOptions, SqliteJournalMode, SqliteSynchronous};

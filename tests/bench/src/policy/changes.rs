@@ -60,7 +60,7 @@ pub(super) async fn apply(records: usize) -> Result<Vec<Row>, Problem> {
         let asked = field.node.policies.request_policy(&officer, field.partner, text.to_owned(), None).await?;
         let asked = field.node.approvals.ask_by(&asked.author.clone().into(), asked).await?;
         let begin = Instant::now();
-        let caller = (&approver, comity_core::canonical::Hex32([0; 32]));
+        let caller = (&approver, comity_core::values::canonical::Hex32([0; 32]));
         field.node.approvals.decide_as_seen(caller, &asked.approval.id, Decided::Yes(None), None).await?;
         let rebuilt = begin.elapsed();
         let queued = field.node.exchange.outbox_lag(field.partner, &Default::default()).await?.queued;

@@ -74,5 +74,5 @@ fn part(n: usize) -> Vec<u8> {
         "statement_of_case": "Directed the work on agents that were used against civilians, as the fact-finding mission reported. ".repeat(4),
         "incidents": [{"date": "2017-04-04", "place": "Khan Shaykhun", "country": "SY", "agent": "sarin"}],
     });
-    comity_core::canonical::to_vec(&part)
+    comity_core::values::canonical::to_vec(&part)
 }

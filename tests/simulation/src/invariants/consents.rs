@@ -4,8 +4,8 @@
 use std::collections::BTreeSet;
 
 use comity_core::MemberId;
-use comity_core::canonical::Hex32;
 use comity_core::list::{self, Choice, Consent, Publication};
+use comity_core::values::canonical::Hex32;
 
 use super::invariant::Invariant;
 use super::wrongly_adopted::adopted_wrongly;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 use futures::FutureExt as _;
 
 use super::invariant::Invariant;

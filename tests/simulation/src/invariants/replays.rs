@@ -1,8 +1,8 @@
 //! A node's state equals a replay of its leaves. So each command is accepted once, and refused commands change nothing.
 
-use comity_core::canonical::Hex32;
 use comity_core::list::{ListState, SEGMENT_COMMANDS, check_accepted};
 use comity_core::testing::{Federation, Snapshot};
+use comity_core::values::canonical::Hex32;
 
 use super::invariant::Invariant;
 use crate::leaf::Leaf;

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::canonical::Hex32;
 use comity_core::list::{BallotId, BallotState, Choice, Command, Motion, Rejection, Vote};
 use comity_core::members::calendar::months_after;
 use comity_core::members::rule::{Rule, Silence};
+use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, Timestamp};
 
 /// How a ballot ended.

@@ -49,7 +49,7 @@ impl Cluster {
         for (row, ceiling) in document.members.iter_mut().zip(CEILINGS) {
             row.ceiling = Tier::ALL[usize::from(ceiling)];
         }
-        let bytes = comity_core::canonical::to_vec(&document);
+        let bytes = comity_core::values::canonical::to_vec(&document);
         let genesis = Arc::new(Genesis::from_bytes(&bytes).unwrap());
         let counts = json!({
             "format": "comity-equivalences/1",
@@ -164,7 +164,7 @@ impl TestNode {
         self.node()
             .approvals
             .decide_as_seen(
-                (&self.approver, comity_core::canonical::Hex32([0; 32])),
+                (&self.approver, comity_core::values::canonical::Hex32([0; 32])),
                 &waiting.approval.id,
                 Decided::Yes(None),
                 None,

@@ -3,12 +3,12 @@
 use std::sync::Arc;
 
 use comity_core::MemberId;
-use comity_core::canonical::Hex32;
 use comity_core::list::export::{ExportedCommands, ExportedPublication, ExportedText, ListExport};
 use comity_core::list::{Choice, Command, CommandId, ListState, Motion, PublicText, Submission, Table, Vote};
 use comity_core::members::genesis::Genesis;
 use comity_core::signatures::checkpoint::{Checkpoint, SignedCheckpoint};
 use comity_core::signatures::dsse::Envelope;
+use comity_core::values::canonical::Hex32;
 use comity_demo::federation::Federation;
 use comity_identity::SigningKeyFile;
 use ed25519_dalek::SigningKey;

@@ -3,8 +3,8 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::canonical::Hex32;
 use comity_core::records::document::Document;
+use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, RecordId, RecordKind, SpiffeId, Timestamp, VersionId};
 use comity_demo::federation::Federation;
 use comity_store::policies::NewPolicy;

@@ -2,10 +2,10 @@
 
 use std::time::Instant;
 
-use comity_core::canonical::{self, Hex32};
 use comity_core::sharing::recall::RecallStatement;
 use comity_core::sharing::view::{PageStatement, ReceiptStatement, sign_receipt};
 use comity_core::signatures::dsse::Envelope;
+use comity_core::values::canonical::{self, Hex32};
 use comity_core::{MemberId, Role, Timestamp};
 use comity_identity::SigningKeyFile;
 use comity_proto::v1;

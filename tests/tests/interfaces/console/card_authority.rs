@@ -4,8 +4,8 @@ use std::fs;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 
-use comity_core::canonical::Hex32;
 use comity_core::testing::member;
+use comity_core::values::canonical::Hex32;
 use comity_identity::browser::{CardFileError, CardFiles, CardListNumbers, CardTrust};
 use rcgen::{
     BasicConstraints, CertificateParams, CertificateRevocationListParams, CertifiedIssuer, DnType,

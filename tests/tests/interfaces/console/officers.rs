@@ -173,7 +173,7 @@ fn an_auditor_signs_off_a_report(browser: &mut Browser, visitor: &Visitor, axe: 
     assert!(text(browser).contains("Not signed off yet"), "{}", text(browser));
     let file = browser.find("decodeURIComponent(document.querySelector('a[download]').href.split(',')[1])").unwrap();
     assert!(file.as_str().unwrap().contains("Ask desk-7."));
-    let digest = comity_core::canonical::Hex32(comity_core::sha256(file.as_str().unwrap().as_bytes()));
+    let digest = comity_core::values::canonical::Hex32(comity_core::sha256(file.as_str().unwrap().as_bytes()));
     browser.click("main form button").unwrap();
     assert!(text(browser).contains("You have signed off the review"), "{}", text(browser));
     let leaves = visitor.get("/audit/person?name=audit-1&role=auditor&save=csv").text;

@@ -4,7 +4,7 @@
 use comity_client::ContextsFile;
 use comity_console::Person;
 use comity_core::Role::{self, Admin, Approver, Operator};
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 use comity_testkit::wait_until_blocking;
 use comity_tests::browser::Browser;
 use serde_json::Value;

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use comity_cli::NODE_PROCESS;
 use comity_core::Role::{self, Admin, Approver, Auditor, Operator};
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 use comity_demo::federation::{Host, PEOPLE};
 use comity_identity::Authority;
 use comity_identity::key_file::write_private;

@@ -1,12 +1,12 @@
 //! The request for each method. It has real ids, documents and signatures, so that the outcome is meaningful.
 
 use comity_core::audit::access::log_origin;
-use comity_core::canonical::{self, Hex32};
 use comity_core::list::{AttestTime, Command, CommandId, Ground, ListState, Motion, RevokeKeys, RotateKeys};
 use comity_core::members::roster::node_id;
 use comity_core::sharing::recall::{Answer, AnswerStatement, sign_answer};
 use comity_core::signatures::checkpoint::{Checkpoint, SignedCheckpoint};
 use comity_core::subjects::subject::SourceRecord;
+use comity_core::values::canonical::{self, Hex32};
 use comity_core::{MemberId, Role};
 use comity_identity::SigningKeyFile;
 use comity_proto::v1;

@@ -301,7 +301,7 @@ async fn any_field_content_gives_one_bounded_access_record() {
     setup.federation.shut_down(Duration::from_secs(20)).await;
     let mut recorded = BTreeMap::<String, u64>::new();
     for record in stores::access_records(&setup.federation, OWN.parse().unwrap()).await.unwrap() {
-        let bytes = comity_core::canonical::to_vec(&record);
+        let bytes = comity_core::values::canonical::to_vec(&record);
         assert!(bytes.len() < 4 * 1024 && !bytes.iter().any(u8::is_ascii_control), "{} bytes: {record:?}", bytes.len());
         *recorded.entry(record.action).or_default() += record.count;
     }

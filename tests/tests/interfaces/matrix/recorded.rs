@@ -69,7 +69,7 @@ impl Journal {
             let message = v1::ExchangeResponse::decode(answer.body.as_slice()).unwrap().message;
             if let Some(Message::Page(page)) = message {
                 let envelope = Envelope::from_bytes(&page.envelope).unwrap();
-                let page: PageStatement = comity_core::canonical::from_slice(&envelope.payload).unwrap();
+                let page: PageStatement = comity_core::values::canonical::from_slice(&envelope.payload).unwrap();
                 self.pages.lock().unwrap().insert((
                     of.parse().unwrap(),
                     page.root.to_string(),

@@ -8,7 +8,8 @@ use std::process::{Command, Stdio};
 use std::time::Duration;
 
 use comity_cli::NODE_PROCESS;
-use comity_core::{Role, canonical};
+use comity_core::Role;
+use comity_core::values::canonical;
 use comity_testkit::wait_until;
 
 use crate::support::{Setup, program};

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use comity_cli::NODE_PROCESS;
 use comity_core::Role::{self, Approver, Auditor, Operator};
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 use comity_demo::federation::NodeProgram;
 use comity_testkit::{Need, need, wait_until};
 use comity_tests::drafts::draft_many;

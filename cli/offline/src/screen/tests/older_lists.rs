@@ -76,7 +76,7 @@ async fn a_starting_point_counts_beside_the_genesis_and_not_in_the_folder() {
     let mut history = before.clone();
     list_person(&mut history, "TERN, Ada");
     let start = StartingPoint::new(&history.federation.genesis, digest(&history));
-    fs::write(home.path().join("genesis.json.start"), comity_core::canonical::to_vec(&start)).unwrap();
+    fs::write(home.path().join("genesis.json.start"), comity_core::values::canonical::to_vec(&start)).unwrap();
     for (exit, said) in [screen(&home, ONE, "--allow-older").await, list(&home, "verify ~/list --allow-older").await] {
         assert!(exit == Exit::VerificationFailed && said.err().contains("ends before the starting"), "{}", said.err());
     }

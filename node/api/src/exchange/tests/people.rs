@@ -3,13 +3,13 @@
 use comity_app::{AppError, ApprovalRequest, ApprovalView, Chosen, Decided, NewGrant, Node, ShownRecord, Simulated};
 use comity_core::approvals::approval::CautionCode;
 use comity_core::approvals::outcome::Outcome;
-use comity_core::canonical::Hex32;
-use comity_core::code::Code as _;
 use comity_core::list::{Choice, Consequence, EntryId};
 use comity_core::records::conditions::ConditionChange;
 use comity_core::records::document::GrantDecision;
 use comity_core::sharing::release_preview::ReleasePreview;
 use comity_core::testing::member;
+use comity_core::values::canonical::Hex32;
+use comity_core::values::code::Code as _;
 use comity_core::{RecordId, RecordKind, SpiffeId, Timestamp};
 use comity_store::approvals::ApprovalState;
 use serde::Deserialize;

@@ -100,7 +100,7 @@ impl InFlightPages {
 
 #[cfg(test)]
 mod tests {
-    use comity_core::canonical::Hex32;
+    use comity_core::values::canonical::Hex32;
 
     use super::*;
 

@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use comity_consensus::cosign::Heads;
-use comity_core::canonical::Hex32;
 use comity_core::list::export::annulling_leaves;
 use comity_core::list::{EntryId, ListState, Publication};
 use comity_core::messages::reason::Reason;
 use comity_core::signatures::checkpoint::SignedCheckpoint;
+use comity_core::values::canonical::Hex32;
 
 use crate::agreed_list::AgreedList;
 use crate::boxed::boxed;

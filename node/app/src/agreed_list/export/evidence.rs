@@ -4,10 +4,10 @@ use std::io;
 
 use comity_consensus::MissingSegment;
 use comity_core::Envelope;
-use comity_core::canonical::Hex32;
 use comity_core::list::Evidence;
 use comity_core::list::export::ExportedPublication;
 use comity_core::messages::reason::Reason;
+use comity_core::values::canonical::Hex32;
 
 use crate::agreed_list::AgreedList;
 use crate::error::{AppError, InternalError};

@@ -1,10 +1,10 @@
 //! The columns of the table: what can happen between a request and its decision.
 
-use comity_core::canonical::{self, Hex32};
 use comity_core::list::Choice;
 use comity_core::members::pins::Pins;
 use comity_core::records::document::GrantDecision;
 use comity_core::testing::member;
+use comity_core::values::canonical::{self, Hex32};
 use comity_core::{RecordId, Timestamp};
 use comity_store::records::{NewShare, StoredShare};
 use serde_json::json;

@@ -2,11 +2,11 @@
 
 use comity_core::approvals::approval::{CautionCode, LateEffect};
 use comity_core::approvals::outcome::Outcome;
-use comity_core::code::Code as _;
 use comity_core::list::{Ballot, Submission};
 use comity_core::messages::reason::Reason;
 use comity_core::messages::task::{Remedy, TaskKind, Tick};
 use comity_core::testing::{member, tries};
+use comity_core::values::code::Code as _;
 use comity_core::{RecordId, VersionId};
 use comity_store::approvals::{Approval, ApprovalState};
 use comity_store::records::RecordState;

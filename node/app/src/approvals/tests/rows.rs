@@ -3,13 +3,13 @@
 use comity_core::approvals::action::{Action, CommandAction, LogAction};
 use comity_core::approvals::action_name::ActionName;
 use comity_core::approvals::outcome::Outcome;
-use comity_core::canonical::{self, Hex32};
-use comity_core::code::Code as _;
 use comity_core::list::{BallotId, ChangeContact, Choice, Command, EntryId, Measure};
 use comity_core::members::pins::Pins;
 use comity_core::records::document::{GrantDecision, IntendedUse, LinkTarget};
 use comity_core::sharing::release::ReleaseLevel;
 use comity_core::testing::member;
+use comity_core::values::canonical::{self, Hex32};
+use comity_core::values::code::Code as _;
 use comity_core::{RecordId, RecordKind, Tier};
 use comity_store::outbox::{HeldDecisions, HeldRecord, PartyAccess};
 use serde_json::json;

@@ -6,10 +6,10 @@ use comity_core::approvals::action::Action;
 use comity_core::approvals::action_name::ActionName;
 use comity_core::approvals::approval::{CautionCode, Details};
 use comity_core::approvals::outcome::Outcome;
-use comity_core::code::Code as _;
 use comity_core::list::Consequence;
 use comity_core::sharing::release::{Party, PartyStatus};
 use comity_core::testing::member;
+use comity_core::values::code::Code as _;
 use comity_store::approvals::ApprovalState;
 use serde_json::json;
 

@@ -1,5 +1,5 @@
-use comity_core::canonical;
 use comity_core::messages::reason::Reason;
+use comity_core::values::canonical;
 
 use super::*;
 use crate::test_node::{TestNode, operator, person, proposal};

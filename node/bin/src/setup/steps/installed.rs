@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 
 use crate::config::Config;
 use crate::setup::error::{SetupError, at};

@@ -1,7 +1,7 @@
 //! The calls of `BallotService`. Votes, holds, objections and withdrawals are in `BallotAction`.
 
-use comity_core::canonical;
 use comity_core::list::{Acknowledge, BallotId, Command, CommandId, Motion};
+use comity_core::values::canonical;
 use comity_proto::v1;
 
 use super::{Ballot, BallotError, BallotFilter, WrongBallot};

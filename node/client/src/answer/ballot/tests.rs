@@ -1,4 +1,4 @@
-use comity_core::code::Code as _;
+use comity_core::values::code::Code as _;
 
 use super::*;
 

@@ -3,7 +3,8 @@
 use comity_core::list::EntryId;
 use comity_core::records::conditions::ConditionChange;
 use comity_core::records::document::{CustodyEvent, Document, LinkTarget, Stance};
-use comity_core::{RecordId, RecordKind, VersionId, canonical};
+use comity_core::values::canonical;
+use comity_core::{RecordId, RecordKind, VersionId};
 use comity_proto::v1;
 
 use super::{Record, RecordState, wire_kind};

@@ -1,11 +1,12 @@
 //! Many of this member's proposals, read and saved together.
 
 use comity_core::approvals::approval::ApprovalId;
-use comity_core::canonical::Hex32;
 use comity_core::list::EntryId;
 use comity_core::messages::reason::Reason;
 use comity_core::records::proposal::Proposal;
-use comity_core::{MemberId, RecordId, VersionId, canonical};
+use comity_core::values::canonical;
+use comity_core::values::canonical::Hex32;
+use comity_core::{MemberId, RecordId, VersionId};
 use comity_proto::v1;
 
 use super::{Record, RecordState};

@@ -2,11 +2,11 @@
 
 use std::sync::{Arc, Mutex};
 
-use comity_core::canonical::Hex32;
 use comity_core::list::Submission;
 use comity_core::members::roster::node_id;
 use comity_core::signatures::merkle;
 use comity_core::testing::History;
+use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, Role};
 use comity_proto::v1;
 use comity_proto::v1::consensus_service_client::ConsensusServiceClient;

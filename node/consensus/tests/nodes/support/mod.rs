@@ -12,10 +12,10 @@ use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
 use std::task::{Context, Poll};
 
 use comity_consensus::{Consensus, ConsensusConfig, OpenError, OpenLogError, Timing, Tuning};
-use comity_core::canonical::Hex32;
 use comity_core::list::{BallotState, Choice, ListState, Motion, ReplacedKeys, Submission};
 use comity_core::members::genesis::{Genesis, RosterMember};
 use comity_core::testing::{Federation, MemberKeys, members, roster_member};
+use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, Role};
 use comity_identity::pki::{AUTHORITY_VALID_DAYS, Authority, days};
 use comity_identity::tls::server_config;

@@ -8,13 +8,13 @@ use comity_client::{Coded, TabledText};
 use comity_core::RecordId;
 use comity_core::approvals::action::{ActKind, Action, CommandAction, PinsAction};
 use comity_core::approvals::approval::{CautionCode, Details, RecordDetails};
-use comity_core::code::Code as _;
 use comity_core::records::common_words::{common_words, in_public};
 use comity_core::records::document::Document;
 use comity_core::records::proposal::{Proposal, PublicPart};
 use comity_core::sharing::obstacle::Obstacle;
 use comity_core::sharing::release;
 use comity_core::sharing::release_preview::ReleasePreview;
+use comity_core::values::code::Code as _;
 use serde_json::Value;
 
 use super::stated::stated;

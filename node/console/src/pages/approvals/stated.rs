@@ -3,9 +3,9 @@
 use comity_core::Timestamp;
 use comity_core::approvals::action::{Action, CommandAction, LogAction, PolicyAction, RecallAction, RecordAction};
 use comity_core::approvals::approval::Details;
-use comity_core::edtf::PartialDate;
 use comity_core::list::{Command, Measure};
 use comity_core::records::document::{GrantDecision, Purpose};
+use comity_core::values::edtf::PartialDate;
 
 use crate::language::Language;
 use crate::parts::Fact;

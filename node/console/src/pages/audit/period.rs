@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use comity_core::quarter::{Quarter, days_of};
+use comity_core::values::quarter::{Quarter, days_of};
 use jiff::civil::Date;
 use jiff::{SignedDuration, Timestamp};
 

@@ -9,8 +9,9 @@ use std::sync::Arc;
 use askama::Template;
 use comity_client::Node;
 use comity_client::audit_report::{NotSignable, Report, ReportOptions, review_of, sign_off, with_findings};
+use comity_core::Timestamp;
 use comity_core::audit::access::review::Review;
-use comity_core::{Timestamp, canonical};
+use comity_core::values::canonical;
 
 use super::check;
 use super::period::Period;

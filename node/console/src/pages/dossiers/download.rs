@@ -5,8 +5,8 @@ use comity_client::dossier;
 use comity_client::list_export::NoList;
 use comity_core::approvals::action::{Action, RecordAction};
 use comity_core::approvals::approval::{ApprovalId, Details};
-use comity_core::canonical::Hex32;
 use comity_core::sharing::dossier::{Selection, has_expired};
+use comity_core::values::canonical::Hex32;
 use comity_core::{Role, Timestamp, sha256};
 use comity_dossier::{STATEMENT, zipped};
 

@@ -1,9 +1,9 @@
 //! Fields with one item on each line, such as names and dates. An unchanged line keeps the details that it does not
 //! show.
 
-use comity_core::edtf::{DateRange, PartialDate};
 use comity_core::list::EntryId;
 use comity_core::subjects::subject::{Contact, CountryCode, Name, NameKind, NameQuality, Subject};
+use comity_core::values::edtf::{DateRange, PartialDate};
 use unicode_script::{Script, UnicodeScript as _};
 
 use crate::language::Language;

@@ -3,8 +3,8 @@
 use askama::Template;
 use comity_client::answer::Record;
 use comity_core::RecordKind;
-use comity_core::canonical::Hex32;
 use comity_core::records::document::SourcesBody;
+use comity_core::values::canonical::Hex32;
 
 use super::new;
 use crate::language::Language;

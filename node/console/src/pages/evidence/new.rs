@@ -2,9 +2,9 @@
 
 use askama::Template;
 use comity_client::answer::Record;
-use comity_core::canonical::{Hex32, SafeInt};
 use comity_core::records::document::{Document, Evidence, LinkTarget};
 use comity_core::records::proposal::Proposal;
+use comity_core::values::canonical::{Hex32, SafeInt};
 use comity_core::{Marking, Role, Tier};
 
 use super::form;

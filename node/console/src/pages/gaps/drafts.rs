@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 
 use comity_client::answer::{Gap, GapDrafts, GapFilter, IncompleteMeasure, NewDraft};
-use comity_core::edtf::PartialDate;
 use comity_core::official::gaps::{GivenParts, MissingParts};
 use comity_core::records::marking::{Marking, Tier};
+use comity_core::values::edtf::PartialDate;
 
 use super::batch::Batch;
 use super::found::{self, PROGRAMME};

@@ -1,9 +1,9 @@
 //! An entry's links in both directions: a picture, and the list. `list/ties.html`.
 
 use comity_client::answer::Entry;
-use comity_core::edtf::DateRange;
 use comity_core::list::EntryId;
 use comity_core::list::entry_graph::{EntryGraph, Held, Tie, ties_on_or_all};
+use comity_core::values::edtf::DateRange;
 use comity_design::{Branch, Picture};
 
 use crate::case::dated;

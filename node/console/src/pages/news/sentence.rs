@@ -1,8 +1,8 @@
 //! One line of the news, as a link.
 
 use comity_client::answer::{NewsLine, Titles};
-use comity_core::code::Code as _;
 use comity_core::messages::news::NewsKind;
+use comity_core::values::code::Code as _;
 use comity_core::{RecordId, RecordKind};
 
 use crate::language::Language;

@@ -8,9 +8,9 @@ use crate::approvals::action::about::About;
 use crate::approvals::action::act::{Act, ActKind};
 use crate::approvals::action::batch_kind::BatchKind;
 use crate::approvals::action::commands::CommandAction;
-use crate::canonical::Hex32;
 use crate::list::EntryId;
 use crate::list::tabled_together::BallotClass;
+use crate::values::canonical::Hex32;
 
 /// INVARIANT: it has 1 to [`Self::ITEMS_MAX`] items, all of one kind. It is fixed when it is requested.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -145,9 +145,9 @@ impl From<BatchAction> for Stored {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::canonical;
     use crate::list::{Choice, Ground, Motion};
     use crate::testing::command_id;
+    use crate::values::canonical;
 
     fn vote(choice: Choice) -> CommandAction {
         CommandAction::Vote { ballot: Hex32([1; 32]), choice, reason: None, replaces: None, command_id: command_id(1) }

@@ -5,9 +5,9 @@ use serde::{Deserialize, Serialize};
 use crate::approvals::action::about::About;
 use crate::approvals::action::act::{Act, ActKind};
 use crate::approvals::approval_kind::ApprovalKind;
-use crate::canonical::Hex32;
-use crate::edtf::PartialDate;
 use crate::list::{BallotAnswer, BallotId, Choice, CommandId, EntryId, Hypothesis, Measure, MeasureId, Motion};
+use crate::values::canonical::Hex32;
+use crate::values::edtf::PartialDate;
 use crate::{KeyId, MemberId, RecordId, Role, VersionId};
 
 /// A command that needs two people.

@@ -7,8 +7,8 @@ use serde::{Deserialize, Serialize};
 use crate::approvals::action::about::About;
 use crate::approvals::action::act::{Act, ActKind};
 use crate::approvals::approval_kind::ApprovalKind;
-use crate::canonical::Hex32;
 use crate::records::document::Recall;
+use crate::values::canonical::Hex32;
 use crate::{Marking, MemberId, RecordId, Timestamp, VersionId};
 
 /// An action on released or received copies, or the erasure of an own record.

@@ -5,9 +5,9 @@ use serde::{Deserialize, Serialize};
 use crate::approvals::action::about::About;
 use crate::approvals::action::act::{Act, ActKind};
 use crate::approvals::approval_kind::ApprovalKind;
-use crate::canonical::Hex32;
 use crate::records::document::{CustodyEvent, Grant, GrantDecision, InquiryReply, Purpose};
 use crate::sharing::dossier::Selection;
+use crate::values::canonical::Hex32;
 use crate::{MemberId, RecordId, RecordKind, Timestamp, VersionId};
 
 /// A decision on who gets a record.

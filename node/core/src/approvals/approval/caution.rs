@@ -1,6 +1,5 @@
 //! Why a person should look closely at a request, a ballot or an item of a set.
 
-use crate::edtf::PartialDate;
 use crate::list::{BallotId, BallotOutcome, Choice, EntryId, Ground, Motion};
 use crate::members::member::MemberId;
 use crate::messages::reason::Reason;
@@ -8,9 +7,10 @@ use crate::official::gaps::GapKind;
 use crate::records::document::IntendedUse;
 use crate::records::proposal::IncidentMention;
 use crate::records::record::RecordId;
-use crate::timestamp::Timestamp;
+use crate::values::edtf::PartialDate;
+use crate::values::timestamp::Timestamp;
 
-crate::code::codes! {
+crate::values::code::codes! {
     /// `Display` writes the English text that is sent beside the code, for programs. What people read
     /// is in the console, and in `docs/warnings.md`. The arguments `fields` are as in [`crate::records::proposal::lost::Parts`].
     #[derive(thiserror::Error)]

@@ -4,8 +4,6 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::approvals::action::Action;
-use crate::canonical::{self, Hex32};
-use crate::digest::sha256;
 use crate::list::consolidated_text::{Amendment, ConsolidatedText, MergerInputs};
 use crate::list::{Choice, Measure, Motion};
 use crate::members::member::MemberId;
@@ -17,6 +15,8 @@ use crate::sharing::dossier::Addressee;
 use crate::sharing::policy_preview::{GainedRecords, PolicyPreview};
 use crate::sharing::release_preview::ReleasePreview;
 use crate::sharing::view::ViewName;
+use crate::values::canonical::{self, Hex32};
+use crate::values::digest::sha256;
 
 /// INVARIANT: unknown fields are refused at every level, so that a client that reads these fields has seen everything.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -3,7 +3,7 @@
 use std::str::FromStr;
 
 use crate::messages::reason::Reason;
-use crate::violation::FieldProblem;
+use crate::values::violation::FieldProblem;
 
 /// Something that was named in a request and is not in the set.
 #[derive(Debug, Clone, PartialEq, Eq)]

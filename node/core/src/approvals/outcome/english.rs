@@ -4,11 +4,11 @@ use std::fmt;
 
 use crate::approvals::approval::CautionCode;
 use crate::approvals::outcome::{BallotAfter, NodeAfterLoss, NotInForce, Outcome, PartlyHidden};
-use crate::count::counted;
 use crate::list::BallotId;
 use crate::members::member::MemberId;
 use crate::records::record::RecordId;
 use crate::sharing::no_access::NoAccess;
+use crate::values::count::counted;
 
 impl fmt::Display for Outcome {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -3,14 +3,14 @@
 #![allow(clippy::unwrap_used, reason = "only tests use it")]
 
 use crate::approvals::outcome::{BallotAfter, NodeAfterLoss, NotInForce, Outcome, PartlyHidden};
-use crate::canonical::Hex32;
 use crate::list::{BallotOutcome, Choice, EntryId, MeasureId};
 use crate::members::member::MemberId;
 use crate::messages::reason::Reason;
 use crate::personal_data::erasure::ErasureResidue;
 use crate::records::record::RecordId;
 use crate::sharing::no_access::NoAccess;
-use crate::timestamp::Timestamp;
+use crate::values::canonical::Hex32;
+use crate::values::timestamp::Timestamp;
 
 impl Outcome {
     /// One of each code.

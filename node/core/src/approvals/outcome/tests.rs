@@ -1,5 +1,5 @@
 use super::*;
-use crate::code::{Code, RawCode};
+use crate::values::code::{Code, RawCode};
 
 fn english(code: &str) -> String {
     Outcome::examples().into_iter().find(|outcome| outcome.code() == code).unwrap().to_string()

@@ -180,10 +180,10 @@ pub enum Unattested {
 mod tests {
     use super::*;
     use crate::audit::access::log_origin;
-    use crate::canonical::Hex32;
     use crate::signatures::checkpoint::Checkpoint;
     use crate::testing::Federation;
-    use crate::timestamp::Timestamp;
+    use crate::values::canonical::Hex32;
+    use crate::values::timestamp::Timestamp;
 
     fn note(federation: &Federation, voters: &[MemberId]) -> SignedCheckpoint {
         let own = federation.genesis.member(voters[0]).unwrap();

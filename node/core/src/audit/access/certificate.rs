@@ -2,9 +2,9 @@
 //! reads.
 
 use crate::audit::access::{AccessRecord, AccessedResource};
-use crate::canonical::Hex32;
 use crate::messages::rpc::Listener;
-use crate::timestamp::Timestamp;
+use crate::values::canonical::Hex32;
+use crate::values::timestamp::Timestamp;
 
 /// The beginning of the resource that names a key.
 pub const KEY_PREFIX: &str = "key/";

@@ -4,8 +4,8 @@
 use serde::{Deserialize, Serialize};
 
 use crate::audit::access::certificate::LoggedCertificate;
-use crate::canonical::Hex32;
-use crate::timestamp::Timestamp;
+use crate::values::canonical::Hex32;
+use crate::values::timestamp::Timestamp;
 
 /// How many keys are remembered. A forgotten one is still older by the date of its certificate.
 const KEYS_MAX: usize = 32;

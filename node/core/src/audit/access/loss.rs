@@ -3,10 +3,10 @@
 use ed25519_dalek::{Signature, Signer as _, SigningKey, VerifyingKey};
 use serde::{Deserialize, Serialize};
 
-use crate::canonical::{self, Hex32};
 use crate::members::spiffe::SpiffeId;
 use crate::signatures::checkpoint::Checkpoint;
 use crate::signatures::dsse::pre_authentication_encoding;
+use crate::values::canonical::{self, Hex32};
 
 /// The most ranges in one declaration. There are several because each witness may have cosigned another checkpoint.
 pub const LOST_RANGES_MAX: usize = 256;

@@ -7,10 +7,10 @@ use std::collections::BTreeMap;
 
 use crate::audit::access::bundle::{InvalidBundle, LeafBytes, Proven};
 use crate::audit::access::{AccessRecord, PAGE_RECEIVED, PAGE_SENT};
-use crate::canonical::Hex32;
 use crate::members::member::MemberId;
 use crate::records::record::VersionId;
-use crate::timestamp::Timestamp;
+use crate::values::canonical::Hex32;
+use crate::values::timestamp::Timestamp;
 
 /// The most items of one side in memory.
 pub const ITEMS_MAX: usize = 5_000_000;

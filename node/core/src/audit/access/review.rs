@@ -3,10 +3,10 @@
 use serde::{Deserialize, Serialize};
 
 use crate::audit::access::{AccessRecord, AccessedResource};
-use crate::canonical::Hex32;
 use crate::members::spiffe::SpiffeId;
-use crate::quarter::Quarter;
-use crate::timestamp::Timestamp;
+use crate::values::canonical::Hex32;
+use crate::values::quarter::Quarter;
+use crate::values::timestamp::Timestamp;
 
 /// The action of the leaf of a sign-off.
 pub const SIGNED_OFF: &str = "review signed off";

@@ -87,7 +87,7 @@ pub fn calls_by_member(record: &AccessRecord) -> Option<Vec<(MemberId, u64)>> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::timestamp::Timestamp;
+    use crate::values::timestamp::Timestamp;
 
     const RPCS: [&str; 2] = ["LineService/Greet", "PeerService/Exchange"];
 
@@ -116,7 +116,7 @@ mod tests {
         for leaf in &leaves {
             assert_eq!(calls_by_member(leaf).unwrap(), expected);
             assert_eq!(leaf.count, expected.iter().map(|(_, count)| count).sum::<u64>());
-            assert!(crate::canonical::to_vec(leaf).len() < 600);
+            assert!(crate::values::canonical::to_vec(leaf).len() < 600);
         }
     }
 

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::canonical::Hex32;
+use crate::values::canonical::Hex32;
 
 /// The action of that leaf.
 pub const SEGMENT_ARCHIVED: &str = "archive segment";

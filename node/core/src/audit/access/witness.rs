@@ -1,10 +1,10 @@
 //! How a member witnesses another member's access log: it cosigns a checkpoint only if that continues the last one that it cosigned
 //! (c2sp.org/tlog-witness). It never sees the leaves.
 
-use crate::canonical::Hex32;
 use crate::members::spiffe::TrustDomain;
 use crate::signatures::checkpoint::Checkpoint;
 use crate::signatures::merkle;
+use crate::values::canonical::Hex32;
 
 use super::origin::parse_log_origin;
 pub use super::quorum::{answers_needed, witnesses_needed};

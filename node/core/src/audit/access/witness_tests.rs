@@ -3,7 +3,7 @@ use proptest::prelude::*;
 use super::*;
 use crate::audit::access::{AccessRecord, DeclaredLoss, LostRange, log_origin};
 use crate::signatures::merkle::MerkleLog;
-use crate::timestamp::Timestamp;
+use crate::values::timestamp::Timestamp;
 
 fn domain() -> TrustDomain {
     "fr.comity.example".parse().unwrap()

@@ -8,7 +8,7 @@ use crate::audit::anomaly::finding::{Finding, IDENTITIES_MAX, Identity, LEAVES_M
 use crate::audit::anomaly::rules::{PolicyChangeThenReads, Rule};
 use crate::members::member::MemberId;
 use crate::records::record::RecordId;
-use crate::timestamp::Timestamp;
+use crate::values::timestamp::Timestamp;
 
 /// How many pairs of a reader and a record are remembered. If there are more, earlier reads can count as new. So there can be too many
 /// findings, but never too few.

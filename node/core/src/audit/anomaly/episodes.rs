@@ -3,8 +3,8 @@
 use crate::audit::anomaly::finding::{Finding, Identity, span};
 use crate::audit::anomaly::rules::{DenialRun, MassExport, OutOfHours, Rule};
 use crate::audit::anomaly::track::Episode;
-use crate::count::counted;
-use crate::timestamp::Timestamp;
+use crate::values::count::counted;
+use crate::values::timestamp::Timestamp;
 
 impl OutOfHours {
     pub(super) fn is_at_work(&self, at: Timestamp) -> bool {

@@ -5,10 +5,10 @@ use std::fmt;
 use serde::{Serialize, Serializer};
 
 use crate::audit::anomaly::rules::Rule;
-use crate::count::counted;
 use crate::members::member::MemberId;
 use crate::members::spiffe::SpiffeId;
-use crate::timestamp::Timestamp;
+use crate::values::count::counted;
+use crate::values::timestamp::Timestamp;
 
 /// The most identities that a rule remembers.
 pub const IDENTITIES_MAX: usize = 10_000;

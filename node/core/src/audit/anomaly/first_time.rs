@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use crate::audit::anomaly::finding::{Finding, IDENTITIES_MAX, Identity, span};
 use crate::audit::anomaly::rules::{FirstTimeReader, Rule};
-use crate::timestamp::Timestamp;
+use crate::values::timestamp::Timestamp;
 
 #[derive(Debug, Default)]
 pub(super) struct Readers {

@@ -9,9 +9,9 @@ use crate::audit::access::certificate::{LoggedCertificate, Port};
 use crate::audit::access::key_history::{KeyHistory, KeyUse};
 use crate::audit::anomaly::finding::{Finding, IDENTITIES_MAX, Identity};
 use crate::audit::anomaly::rules::Rule;
-use crate::canonical::Hex32;
 use crate::members::spiffe::SpiffeId;
-use crate::timestamp::Timestamp;
+use crate::values::canonical::Hex32;
+use crate::values::timestamp::Timestamp;
 
 /// The first use of a person's key in a role and on a port.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]

@@ -11,7 +11,7 @@ use crate::members::member::MemberId;
 use crate::members::spiffe::SpiffeId;
 use crate::records::record::RecordId;
 use crate::testing::tries;
-use crate::timestamp::Timestamp;
+use crate::values::timestamp::Timestamp;
 
 /// The parts of a finding to compare. The sentence is left out.
 type Told = (Rule, String, i64, i64, u64, u64, Vec<u64>, u64);

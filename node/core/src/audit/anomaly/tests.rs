@@ -2,7 +2,7 @@ use super::*;
 use crate::audit::access::{AccessedResource, NOT_RELEASED, Outcome, TAKEN_BACK};
 use crate::audit::anomaly::access::READS;
 use crate::members::spiffe::SpiffeId;
-use crate::timestamp::Timestamp;
+use crate::values::timestamp::Timestamp;
 
 const MINUTE: i64 = 60 * 1_000_000;
 
@@ -146,7 +146,7 @@ fn a_connection_ends_no_run_of_denials_and_an_older_key_counts_on_its_own_port()
     let connections = [(Port::Operator, 1), (Port::Console, 2), (Port::Operator, 1), (Port::Operator, 3)];
     let mut found = Vec::new();
     for (n, (port, key)) in (0..).zip(connections.into_iter().chain([(Port::Operator, 1)])) {
-        let key = crate::canonical::Hex32([key; 32]);
+        let key = crate::values::canonical::Hex32([key; 32]);
         let touched = LoggedCertificate { key, serial: "4f".to_owned(), issued: now }.touched();
         found.extend(detector.take(2 * n, &AccessRecord { touched, ..by_desk(port.action()) }));
         found.extend(detector.take(2 * n + 1, &AccessRecord { outcome: Outcome::Denied, ..by_desk("a call") }));
@@ -162,7 +162,7 @@ fn a_known_key_on_another_port_and_its_renewals_are_no_finding() {
     use crate::audit::access::certificate::{LoggedCertificate, Port};
     let now = at("2026-11-23T09:00:00Z");
     let log = [(Port::Operator, 1), (Port::Operator, 2), (Port::Console, 1), (Port::Console, 3)].map(|(port, key)| {
-        let key = crate::canonical::Hex32([key; 32]);
+        let key = crate::values::canonical::Hex32([key; 32]);
         let touched = LoggedCertificate { key, serial: "4f".to_owned(), issued: now }.touched();
         AccessRecord { action: port.action().to_owned(), touched, ..read(now, "desk-1", 0) }
     });

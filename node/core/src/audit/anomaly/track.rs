@@ -6,7 +6,7 @@ use crate::audit::anomaly::finding::{Finding, IDENTITIES_MAX, Identity, LEAVES_M
 use crate::audit::anomaly::rules::Rule;
 use crate::list::BallotId;
 use crate::records::record::RecordId;
-use crate::timestamp::Timestamp;
+use crate::values::timestamp::Timestamp;
 
 /// What is counted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

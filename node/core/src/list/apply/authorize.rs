@@ -2,13 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use crate::fault::{self, Fault};
 use crate::list::checked::Checked;
 use crate::list::command::Command;
 use crate::list::refusal::Refusal;
 use crate::list::state::ListState;
 use crate::members::roster::{MemberState, MemberStatus, PersonName};
 use crate::signatures::dsse::{KeyId, PublicKey};
+use crate::values::fault::{self, Fault};
 
 impl ListState {
     /// Checks that the member's status lets it send this command.

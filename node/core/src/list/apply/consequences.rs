@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use crate::canonical::Hex32;
 use crate::list::apply::Step;
 use crate::list::ballot::{Ballot, BallotState};
 use crate::list::ballot_outcome::BallotOutcome;
@@ -18,6 +17,7 @@ use crate::list::refusal::Refusal;
 use crate::list::state::{Event, ListState};
 use crate::list::verdict::Verdict;
 use crate::members::member::MemberId;
+use crate::values::canonical::Hex32;
 
 impl ListState {
     /// What would happen if a member did this now, and then nobody did anything more. Never empty. The state does not change.

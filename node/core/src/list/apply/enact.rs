@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use crate::canonical::Hex32;
 use crate::list::apply::Step;
 use crate::list::ballot::{Ballot, Procedure};
 use crate::list::command::{Choice, Ground, Motion, ReplacedKeys};
@@ -19,6 +18,7 @@ use crate::members::member::MemberId;
 use crate::members::roster::{MemberState, MemberStatus};
 use crate::members::rule::Rule;
 use crate::records::record::RecordId;
+use crate::values::canonical::Hex32;
 
 impl ListState {
     /// Whether an adopted ballot can still be carried out. Otherwise the reason why not.

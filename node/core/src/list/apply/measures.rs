@@ -7,7 +7,7 @@ use crate::list::publication::{Authority, PublishedEvent};
 use crate::list::refusal::Refusal;
 use crate::list::state::ListState;
 use crate::members::calendar::months_after;
-use crate::violation::Violations;
+use crate::values::violation::Violations;
 
 fn refuse_first(violations: &Violations) -> Result<(), Refusal> {
     match violations.as_slice().first() {

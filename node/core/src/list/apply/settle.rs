@@ -4,14 +4,14 @@ use std::sync::Arc;
 
 use litemap::LiteMap;
 
-use crate::fault::{self, Fault};
 use crate::list::apply::Step;
 use crate::list::ballot::{Ballot, BallotState};
 use crate::list::command::{BallotId, Motion};
 use crate::list::state::{Event, ListState, Matter};
 use crate::list::verdict::{Rejection, Verdict};
 use crate::members::member::MemberId;
-use crate::timestamp::Timestamp;
+use crate::values::fault::{self, Fault};
+use crate::values::timestamp::Timestamp;
 
 impl ListState {
     /// Decides a ballot if the votes are enough, and records when time will change it next.

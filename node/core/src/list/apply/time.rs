@@ -1,6 +1,5 @@
 //! List time: the latest time that a majority of the voting members have attested as past.
 
-use crate::fault::{self, Fault};
 use crate::list::apply::Step;
 use crate::list::ballot::Procedure;
 use crate::list::command::{AttestTime, BallotId};
@@ -9,7 +8,8 @@ use crate::list::refusal::Refusal;
 use crate::list::state::{Event, ListState};
 use crate::list::used_ids::attestation_expires;
 use crate::members::member::MemberId;
-use crate::timestamp::Timestamp;
+use crate::values::fault::{self, Fault};
+use crate::values::timestamp::Timestamp;
 
 /// The shortest time between two attestations of a member.
 const ATTESTATION_MIN_SECONDS: u32 = 60;

@@ -1,11 +1,11 @@
 //! Votes, corrections and withdrawals.
 
-use crate::fault::{self, Fault};
 use crate::list::apply::Step;
 use crate::list::ballot::{Ballot, BallotState, CastVote, Equivocation, ReplacedVote};
 use crate::list::command::{CommandId, Vote, Withdraw};
 use crate::list::refusal::Refusal;
 use crate::list::state::{Event, ListState};
+use crate::values::fault::{self, Fault};
 
 /// The most times that one member can replace its vote on one ballot.
 const MAX_CORRECTIONS: usize = 100;

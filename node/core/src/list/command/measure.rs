@@ -5,10 +5,10 @@ use std::str::FromStr;
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use crate::edtf::{DateRange, PartialDate};
 use crate::subjects::subject::{Slug, Subject, check_text};
-use crate::timestamp::Timestamp;
-use crate::violation::{Cause, FieldProblem, Violations};
+use crate::values::edtf::{DateRange, PartialDate};
+use crate::values::timestamp::Timestamp;
+use crate::values::violation::{Cause, FieldProblem, Violations};
 
 /// The id of a measure, chosen by its member. The member never uses it again.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -49,7 +49,7 @@ impl Serialize for MeasureId {
 
 impl<'de> Deserialize<'de> for MeasureId {
     fn deserialize<D: Deserializer<'de>>(d: D) -> Result<Self, D::Error> {
-        crate::canonical::parse_str(d)
+        crate::values::canonical::parse_str(d)
     }
 }
 

@@ -3,11 +3,11 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::canonical::{self, Hex32};
-use crate::digest::sha256_of;
 use crate::records::proposal::{Proposal, PublicPart};
 use crate::subjects::subject::check_prose;
-use crate::violation::{FieldProblem, Violations};
+use crate::values::canonical::{self, Hex32};
+use crate::values::digest::sha256_of;
+use crate::values::violation::{FieldProblem, Violations};
 
 /// The digest by which a command names its text: `SHA-256("comity-public-part/1" 0x00 salt bytes)`. The salt is 32 random bytes, so that
 /// nobody can guess an erased text from its digest.

@@ -2,9 +2,9 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::edtf::DateRange;
 use crate::list::EntryId;
 use crate::subjects::subject::{FALSE_SCHEME, Identifier, Name, NameKind, NameQuality, Subject};
+use crate::values::edtf::DateRange;
 
 /// A name, a date of birth or a number.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -3,11 +3,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::canonical::Hex32;
 use crate::list::consolidated_text::followed::FollowedText;
 use crate::list::consolidated_text::text::ConsolidatedText;
 use crate::list::{Authority, Entry, EntryId, ListState, Mergers, Publication, PublishedEvent};
 use crate::records::proposal::PublicPart;
+use crate::values::canonical::Hex32;
 
 /// The decisions on the text of an entry, and of all entries that were merged into it.
 #[derive(Debug, Clone, PartialEq, Eq)]

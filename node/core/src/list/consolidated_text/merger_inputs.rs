@@ -2,10 +2,10 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::canonical;
 use crate::list::EntryId;
 use crate::list::consolidated_text::detail::{Detail, Stated};
 use crate::subjects::subject::Subject;
+use crate::values::canonical;
 
 /// All that is needed beside a voted text, present or proposed, to work out the whole one. In the order of the mergers.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]

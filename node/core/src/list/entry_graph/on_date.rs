@@ -4,7 +4,7 @@ use serde::Serialize;
 
 use super::period::Period;
 use super::tie::Tie;
-use crate::edtf::{DateRange, PartialDate};
+use crate::values::edtf::{DateRange, PartialDate};
 
 /// What the dates of a link say about a date that they do not rule out.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]

@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use crate::edtf::PartialDate;
+use crate::values::edtf::PartialDate;
 
 /// A date that is missing is unknown.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Serialize)]

@@ -3,7 +3,6 @@
 use std::io::BufReader;
 use std::sync::LazyLock;
 
-use crate::canonical::Hex32;
 use crate::list::export::repeated_ids::in_memory;
 use crate::list::export::{ExportedState, Known, ListExport, ReplayedList, StateUse, UnprovenExport, UnprovenState};
 use crate::list::{ListState, Motion, Refusal, SEGMENT_COMMANDS};
@@ -11,7 +10,8 @@ use crate::members::member::MemberId;
 use crate::signatures::checkpoint::Checkpoint;
 use crate::signatures::merkle::{leaf_hash, root_of};
 use crate::testing::{Depth, Federation, History, member};
-use crate::timestamp::Timestamp;
+use crate::values::canonical::Hex32;
+use crate::values::timestamp::Timestamp;
 
 const STATE: usize = SEGMENT_COMMANDS as usize;
 

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use crate::canonical::Hex32;
 use crate::list::export::entries::{PublicList, PublishedStatus};
 use crate::list::export::format::{ExportedPublication, ExportedText};
 use crate::list::export::public_roster::PublicRoster;
@@ -14,6 +13,7 @@ use crate::members::member::MemberId;
 use crate::members::rule::Rule;
 use crate::records::proposal::PublicPart;
 use crate::signatures::dsse::PublicKey;
+use crate::values::canonical::Hex32;
 
 /// What the earlier publications say. A publication is checked against it.
 pub(super) struct Proof<'a> {

@@ -3,9 +3,9 @@
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 
-use crate::canonical::Hex32;
 use crate::list::export::format::{ExportedPublication, ListExport};
 use crate::list::export::verified::VerifiedList;
+use crate::values::canonical::Hex32;
 
 /// The publications that were verified, as a digest. Whoever can change this value can make the check useless.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use crate::canonical::Hex32;
 use crate::list::export::unproven::UnprovenExport;
 use crate::members::genesis::Genesis;
 use crate::members::member::MemberId;
 use crate::members::roster::Voters;
 use crate::signatures::checkpoint::{InvalidCheckpoint, SignedCheckpoint};
+use crate::values::canonical::Hex32;
 
 pub(super) fn read_note(text: &str, origin: &str) -> Result<SignedCheckpoint, UnprovenExport> {
     let note = SignedCheckpoint::from_bytes(text.as_bytes())?;

@@ -5,7 +5,6 @@
 
 use std::sync::Arc;
 
-use crate::canonical::Hex32;
 use crate::list::ListState;
 use crate::list::export::cosignatures::cosigners_of;
 use crate::list::export::publications::Publications;
@@ -14,6 +13,7 @@ use crate::list::export::verified::CosignedState;
 use crate::members::genesis::Genesis;
 use crate::members::roster::Voters;
 use crate::signatures::checkpoint::SignedCheckpoint;
+use crate::values::canonical::Hex32;
 
 /// The state from which the commands of an invitation continue.
 pub(super) fn restore(

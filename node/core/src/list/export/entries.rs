@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::edtf::PartialDate;
 use crate::list::consolidated_text::{ConsolidatedText, FollowedText};
 use crate::list::export::format::ExportedText;
 use crate::list::export::unproven::UnprovenExport;
@@ -13,7 +12,8 @@ use crate::list::{
 use crate::members::genesis::Genesis;
 use crate::members::member::MemberId;
 use crate::records::proposal::PublicPart;
-use crate::timestamp::Timestamp;
+use crate::values::edtf::PartialDate;
+use crate::values::timestamp::Timestamp;
 
 /// The status of an entry according to the public log.
 #[derive(Debug, Clone, PartialEq, Eq)]

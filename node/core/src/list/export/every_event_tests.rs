@@ -9,7 +9,6 @@ use proptest::prelude::*;
 use serde_json::Value;
 
 use super::*;
-use crate::canonical::Hex32;
 use crate::list::{
     Choice, Command, Ground, Motion, Publication, PublishedEvent, ReplaceNode, ReplacedKeys, Submission,
 };
@@ -20,6 +19,7 @@ use crate::signatures::dsse::PublicKey;
 use crate::testing::{
     Depth, Federation, History, MemberKeys, Say, command_id, measure, member, proposal_id, roster_member, tries,
 };
+use crate::values::canonical::Hex32;
 
 /// The names of all kinds of publications before version 4 of the rules.
 const EVENTS: [&str; 18] = [
@@ -292,7 +292,7 @@ fn another(text: &str) -> String {
         "list" => "amend".into(),
         "unanimity" => "no_such_rule".into(),
         _ if text.parse::<MemberId>().is_ok() => "FR".into(),
-        _ if text.parse::<crate::edtf::PartialDate>().is_ok() => "2025-01-01".into(),
+        _ if text.parse::<crate::values::edtf::PartialDate>().is_ok() => "2025-01-01".into(),
         _ => format!("{text}x"),
     }
 }

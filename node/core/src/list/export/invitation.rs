@@ -4,10 +4,10 @@ use std::io::{self, BufRead, Write};
 
 use serde::{Deserialize, Serialize};
 
-use crate::canonical;
 use crate::list::export::json_reader::{JsonReader, ReadError, required, unknown_field};
 use crate::list::export::json_string::escape_into;
 use crate::members::member::MemberId;
+use crate::values::canonical;
 
 /// The fields of an invitation except its export. Nothing in them is verified.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]

@@ -5,8 +5,8 @@ use std::io::{self, BufRead};
 
 use serde::de::DeserializeOwned;
 
-use crate::canonical::{self, InvalidJson};
 use crate::list::export::json_string::StringReader;
+use crate::values::canonical::{self, InvalidJson};
 
 /// The largest value, unless the caller names another limit.
 const VALUE_MAX_BYTES: usize = 256 * 1024 * 1024;

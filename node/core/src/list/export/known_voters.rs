@@ -8,7 +8,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::canonical::Hex32;
 use crate::list::export::known::{Known, Older};
 use crate::list::export::known_signers::{KnownAs, KnownSigners, SignedPart};
 use crate::list::export::list_digest::ListDigest;
@@ -18,6 +17,7 @@ use crate::list::{Authority, EntryId, ListState, Publication, PublishedEvent};
 use crate::members::member::MemberId;
 use crate::signatures::dsse::Envelope;
 use crate::signatures::merkle::Frontier;
+use crate::values::canonical::Hex32;
 
 /// Follows the publications of a file.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -3,8 +3,8 @@
 use std::fmt;
 use std::str::FromStr;
 
-use crate::canonical::Hex32;
 use crate::signatures::checkpoint::Checkpoint;
+use crate::values::canonical::Hex32;
 
 /// The size and the root of the public log, or the number of commands and the digest of a cosigned state. Written
 /// `SIZE:ROOT`.
@@ -48,7 +48,7 @@ impl serde::Serialize for ListDigest {
 
 impl<'de> serde::Deserialize<'de> for ListDigest {
     fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        crate::canonical::parse_str(deserializer)
+        crate::values::canonical::parse_str(deserializer)
     }
 }
 

@@ -5,10 +5,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use crate::canonical::Hex32;
 use crate::list::EntryId;
 use crate::list::export::list_digest::ListDigest;
 use crate::signatures::merkle::root_of;
+use crate::values::canonical::Hex32;
 
 /// The history that a reader has verified.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

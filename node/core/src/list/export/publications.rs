@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use crate::canonical::Hex32;
 use crate::list::export::annulments;
 use crate::list::export::authority::Proof;
 use crate::list::export::cosignatures::{agreed, check_majority, check_root, read_note};
@@ -21,6 +20,7 @@ use crate::members::member::MemberId;
 use crate::members::roster::Voters;
 use crate::members::rule::Rule;
 use crate::signatures::merkle::Frontier;
+use crate::values::canonical::Hex32;
 
 /// The publications so far.
 pub(super) struct Publications {

@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use crate::canonical::Hex32;
 use crate::list::export::cosignatures::{agreed, check_root, read_note};
 use crate::list::export::cosigned_state;
 use crate::list::export::format::ExportedState;
@@ -16,6 +15,7 @@ use crate::members::member::MemberId;
 use crate::members::roster::Voters;
 use crate::signatures::checkpoint::SignedCheckpoint;
 use crate::signatures::merkle;
+use crate::values::canonical::Hex32;
 
 /// The commands so far.
 pub(super) struct Replay<'a> {

@@ -8,7 +8,6 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use crate::canonical::Hex32;
 use crate::list::export::authority::Proof;
 use crate::list::export::cosignatures::cosigners_of;
 use crate::list::export::entries::PublicList;
@@ -21,6 +20,7 @@ use crate::members::roster::kept::RosterPublications;
 use crate::members::roster::{InvalidKeptRoster, KeptRoster, Voters};
 use crate::signatures::checkpoint::{Checkpoint, InvalidCheckpoint, SignedCheckpoint};
 use crate::signatures::merkle::Frontier;
+use crate::values::canonical::Hex32;
 
 /// Verifies a roster, one publication at a time.
 #[derive(Debug)]

@@ -2,9 +2,9 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::canonical::{self, Hex32};
 use crate::list::export::list_digest::ListDigest;
 use crate::members::genesis::Genesis;
+use crate::values::canonical::{self, Hex32};
 
 /// The contents of its file.
 #[derive(Debug, Serialize, Deserialize)]

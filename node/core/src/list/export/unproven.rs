@@ -1,12 +1,12 @@
 //! Why an export proves nothing.
 
-use crate::canonical::{Hex32, InvalidJson};
 use crate::list::export::format::ListExport;
 use crate::list::export::json_reader::ReadError;
 use crate::list::export::known_signers::KnownSigners;
 use crate::list::export::list_digest::ListDigest;
 use crate::list::{EntryId, InvalidState, Refusal};
 use crate::signatures::checkpoint::InvalidCheckpoint;
+use crate::values::canonical::{Hex32, InvalidJson};
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum UnprovenExport {

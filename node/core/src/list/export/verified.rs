@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use crate::Timestamp;
 use crate::audit::access::LogRoster;
-use crate::canonical::Hex32;
 use crate::list::ListState;
 use crate::list::export::entries::PublicList;
 use crate::list::export::known::Older;
@@ -19,6 +18,7 @@ use crate::members::roster::MemberStatus;
 use crate::signatures::checkpoint::SignedCheckpoint;
 use crate::signatures::dsse::PublicKey;
 use crate::signatures::merkle::{Frontier, MerkleLog};
+use crate::values::canonical::Hex32;
 
 /// A cosignature that is further ahead of the reader's clock says nothing of the list's age.
 const CLOCK_AHEAD_MAX_S: i64 = 3_600;

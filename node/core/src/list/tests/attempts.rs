@@ -2,7 +2,6 @@
 
 use proptest::prelude::*;
 
-use crate::canonical::Hex32;
 use crate::list::{AttestTime, BallotId, Choice, Command, CommandId, EntryId, Ground, Motion, Submission};
 use crate::members::member::MemberId;
 use crate::members::rule::{BallotKind, Rule};
@@ -11,7 +10,8 @@ use crate::testing::{
     Federation, MemberKeys, Say, ballot_id, command_id, measure, member, proposal_id, public_text, roster_member,
     statement_text,
 };
-use crate::timestamp::Timestamp;
+use crate::values::canonical::Hex32;
+use crate::values::timestamp::Timestamp;
 
 /// The newest version of the rules that the second implementation knows.
 pub(super) const NEWEST_RULES: u32 = 4;

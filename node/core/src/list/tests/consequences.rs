@@ -13,7 +13,7 @@ use crate::list::{
 use crate::members::member::MemberId;
 use crate::members::rule::{BallotKind, Rule, Rules};
 use crate::testing::{Federation, History, Say, measure, proposal_id, tries};
-use crate::timestamp::Timestamp;
+use crate::values::timestamp::Timestamp;
 
 const YES: BallotAnswer = BallotAnswer::Vote { choice: Choice::Yes };
 const ABSTAIN: BallotAnswer = BallotAnswer::Vote { choice: Choice::Abstain };

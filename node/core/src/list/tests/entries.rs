@@ -3,14 +3,14 @@
 use std::collections::BTreeSet;
 
 use super::{au, ca, de, four, fr};
-use crate::canonical::Hex32;
 use crate::list::{
     Accepted, BallotId, BallotState, Choice, Entry, EntryId, EntryStatus, Event, Ground, Motion, Procedure, Refusal,
     Rejection,
 };
 use crate::members::member::MemberId;
 use crate::testing::{History, Say, measure, proposal_id};
-use crate::timestamp::Timestamp;
+use crate::values::canonical::Hex32;
+use crate::values::timestamp::Timestamp;
 
 fn entry<'a>(history: &'a History, id: &EntryId) -> &'a Entry {
     history.state.entry(id).unwrap()

@@ -8,7 +8,7 @@ use crate::list::{BallotId, BallotState, Choice, Clock, EntryId, Ground, Motion,
 use crate::members::member::MemberId;
 use crate::members::rule::Rules;
 use crate::testing::{Federation, History, MemberKeys, Say, measure};
-use crate::timestamp::Timestamp;
+use crate::values::timestamp::Timestamp;
 
 const RULE: &str = "no_objection(period=3,notice=1,presence=3/4)";
 

@@ -1,10 +1,10 @@
 //! Refusals that do not depend on the state: envelope, type, payload, federation, key, text.
 
 use super::{ca, de, four, fr};
-use crate::canonical::Hex32;
 use crate::list::{Choice, Command, PublicText, Refusal, Submission, Vote, check_accepted};
 use crate::signatures::dsse::Envelope;
 use crate::testing::{Federation, MemberKeys, ballot_id, command_id, member, proposal_id, public_text};
+use crate::values::canonical::Hex32;
 
 fn bare(envelope: Envelope) -> Submission {
     Submission { envelope: envelope.to_bytes(), public_text: None }

@@ -9,7 +9,7 @@ use crate::list::{
 };
 use crate::members::rule::{BallotKind, Rules};
 use crate::testing::{Federation, History, Say, measure};
-use crate::timestamp::Timestamp;
+use crate::values::timestamp::Timestamp;
 
 const RULE: &str = "no_objection(period=3,notice=1,presence=3/4)";
 const MINUTE: i64 = 60_000_000;

@@ -10,7 +10,6 @@ use super::attempts::{
 };
 use super::stored_state::check_restored;
 use super::world::{End, World};
-use crate::canonical::Hex32;
 use crate::list::export::{Known, ListExport, UnprovenExport, in_memory};
 use crate::list::{
     Accepted, Authority, BallotState, Choice, EntryStatus, Event, Ground, ListState, Publication, PublishedEvent,
@@ -20,7 +19,8 @@ use crate::members::genesis::Genesis;
 use crate::members::member::MemberId;
 use crate::members::rule::{BallotKind, Rule, Rules};
 use crate::testing::{Depth, Federation, History, MemberKeys, Snapshot, member, tries};
-use crate::timestamp::Timestamp;
+use crate::values::canonical::Hex32;
+use crate::values::timestamp::Timestamp;
 
 fn end(state: &BallotState) -> Option<End> {
     match state {

@@ -4,7 +4,7 @@ use super::{au, ca, de, four, fr};
 use crate::list::{Authority, BallotState, Choice, Event, Publication, Rejection, check_accepted};
 use crate::signatures::merkle;
 use crate::testing::{Federation, History, Snapshot, member};
-use crate::timestamp::Timestamp;
+use crate::values::timestamp::Timestamp;
 
 #[test]
 fn a_ballot_is_adopted_by_the_last_yes_that_it_needs() {
@@ -25,7 +25,7 @@ fn a_ballot_is_adopted_by_the_last_yes_that_it_needs() {
     assert_eq!(entry.consents, [au(), ca(), fr()], "only those who said yes, by code");
     // The publication names the leaves of these votes.
     let leaf = history.state.publication(0).unwrap();
-    let publication: Publication = crate::canonical::from_slice(leaf).unwrap();
+    let publication: Publication = crate::values::canonical::from_slice(leaf).unwrap();
     let ballot = history.ballot(ballot);
     let Authority::Ballot(decided) = &publication.by else { panic!("no ballot listed it") };
     assert_eq!(decided.consents.len(), 3);

@@ -6,7 +6,7 @@ use super::{au, ca, de, four, fr};
 use crate::list::{BallotState, Choice, Command, EntryId, Refusal, Rejection};
 use crate::members::member::MemberId;
 use crate::testing::{Federation, History, command_id, proposal_id, public_text};
-use crate::timestamp::Timestamp;
+use crate::values::timestamp::Timestamp;
 
 fn correct(
     history: &History,
@@ -245,7 +245,7 @@ fn history_key() -> ed25519_dalek::VerifyingKey {
 #[test]
 fn every_refusal_has_a_reason_of_its_own() {
     // One of each kind, so that programs can distinguish them and a new one is not forgotten here.
-    let hash = crate::canonical::Hex32([1; 32]);
+    let hash = crate::values::canonical::Hex32([1; 32]);
     let (id, text) = (command_id(1), String::new);
     let entry = || -> EntryId { "CW-2026-0001".parse().unwrap() };
     let key = crate::signatures::dsse::KeyId::of(&history_key());

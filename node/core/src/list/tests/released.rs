@@ -6,11 +6,11 @@ use std::sync::Arc;
 use serde_json::Value;
 
 use super::stored_state::fill;
-use crate::canonical::Hex32;
 use crate::list::state::StatePosition;
 use crate::list::{ListState, check_accepted};
 use crate::members::genesis::Genesis;
 use crate::members::roster::KeptRoster;
+use crate::values::canonical::Hex32;
 
 /// A file in `tests/released`.
 macro_rules! kept {

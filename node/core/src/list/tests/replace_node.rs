@@ -3,12 +3,12 @@
 use ed25519_dalek::SigningKey;
 
 use super::{au, ca, de, fr, version_two};
-use crate::canonical::Hex32;
 use crate::list::export::ListExport;
 use crate::list::{Choice, Command, Motion, Refusal, ReplaceNode, ReplacedKeys, Submission};
 use crate::members::roster::{MAX_INCARNATION, MemberStatus};
 use crate::signatures::dsse::PublicKey;
 use crate::testing::{Depth, Federation, History, MemberKeys, Say, Snapshot, command_id, roster_member};
+use crate::values::canonical::Hex32;
 
 fn public(key: &SigningKey) -> PublicKey {
     PublicKey(key.verifying_key())

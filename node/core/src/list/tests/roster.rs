@@ -304,7 +304,7 @@ fn open_ballots_keep_the_rule_of_their_tabling() {
 
 fn attest_support(history: &mut History, who: MemberId, supports: u32, minutes: i64) {
     let start = history.federation.genesis.document().created.as_micros();
-    let time = crate::timestamp::Timestamp::from_micros(start + minutes * 60_000_000).unwrap();
+    let time = crate::values::timestamp::Timestamp::from_micros(start + minutes * 60_000_000).unwrap();
     let serial = history.serial();
     let mut command = history.federation.attest_command(who, time, serial);
     if let crate::list::Command::AttestTime(attest) = &mut command {

@@ -9,7 +9,7 @@ use crate::list::{
 use crate::members::member::MemberId;
 use crate::members::rule::Rules;
 use crate::testing::{Federation, History, Say};
-use crate::timestamp::Timestamp;
+use crate::values::timestamp::Timestamp;
 
 /// FR, DE, CA and AU. Listings are decided by silence, roster changes by two thirds.
 fn silent() -> History {

@@ -1,12 +1,12 @@
 //! Stored states, and replay protection without old ids.
 
 use super::{de, fr};
-use crate::canonical::Hex32;
 use crate::list::state::StatePosition;
 use crate::list::{AttestTime, Ballot, Choice, Command, InvalidState, ListState, Refusal, SEGMENT_COMMANDS};
 use crate::members::calendar::days_after;
 use crate::testing::{Federation, History, Snapshot};
-use crate::timestamp::Timestamp;
+use crate::values::canonical::Hex32;
+use crate::values::timestamp::Timestamp;
 
 fn under(version: u32) -> History {
     History::new(Federation::with(4, |document| document.rules_version = version))

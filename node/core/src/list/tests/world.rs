@@ -10,7 +10,6 @@ use std::collections::BTreeSet;
 pub(super) use self::ballot::End;
 use self::ballot::{Ballot, HOUR, Hold, How, PeriodChange, at_least, hours_between};
 use self::ids::UsedId;
-use crate::canonical::Hex32;
 use crate::list::{BallotId, Choice, Command, EntryId, Motion};
 use crate::members::calendar::{days_after, months_after};
 use crate::members::genesis::Genesis;
@@ -19,7 +18,8 @@ use crate::members::roster::MemberStatus;
 use crate::members::rule::{Rule, Rules};
 use crate::records::record::RecordId;
 use crate::testing::ballot_id;
-use crate::timestamp::Timestamp;
+use crate::values::canonical::Hex32;
+use crate::values::timestamp::Timestamp;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Entry {

@@ -60,7 +60,7 @@ impl Serialize for GroupName {
 
 impl<'de> Deserialize<'de> for GroupName {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        crate::canonical::parse_str(deserializer)
+        crate::values::canonical::parse_str(deserializer)
     }
 }
 

@@ -4,12 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
-use crate::canonical::Hex32;
 use crate::members::calendar::days_after;
 use crate::members::pins::Pins;
 use crate::members::spiffe::{Role, SpiffeId};
-use crate::timestamp::Timestamp;
-use crate::violation::Violations;
+use crate::values::canonical::Hex32;
+use crate::values::timestamp::Timestamp;
+use crate::values::violation::Violations;
 
 /// One version of the document. The file `pins` in the node's data folder has the newest.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -31,7 +31,7 @@ impl PinsVersion {
     /// # Errors
     /// Every invalid field.
     pub fn from_json(bytes: &[u8]) -> Result<Self, Violations> {
-        let read: Self = crate::canonical::from_slice(bytes)?;
+        let read: Self = crate::values::canonical::from_slice(bytes)?;
         read.pins.check().map(|()| read)
     }
 

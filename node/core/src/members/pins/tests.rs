@@ -55,7 +55,7 @@ fn only_revocation_and_status_are_exempt_and_a_job_only_imports() {
 
 #[test]
 fn one_key_is_one_person() {
-    let read = |pins: Pins| Pins::from_json(&crate::canonical::to_vec(&pins)).map_err(|it| it.to_string());
+    let read = |pins: Pins| Pins::from_json(&crate::values::canonical::to_vec(&pins)).map_err(|it| it.to_string());
     read(enforced(&[("approver/a", 1), ("operator/a", 1)])).unwrap();
     assert!(read(enforced(&[("approver/a", 1), ("operator/b", 1)])).unwrap_err().contains("keys.b.operator"));
     assert!(read(enforced(&[("node/a", 1)])).unwrap_err().contains("keys.a.node"));
@@ -120,7 +120,7 @@ fn the_largest_change_fits_into_a_leaf() {
     let touched = full("a").changes(&full("b"));
     assert_eq!(touched.len(), 2 * Pins::MAX_ITEMS + 1);
     let leaf = AccessRecord { touched, ..AccessRecord::new(day(1), "this node", PINS_APPLIED) };
-    assert!(crate::canonical::to_vec(&leaf).len() < 256 * 1024);
+    assert!(crate::values::canonical::to_vec(&leaf).len() < 256 * 1024);
 }
 
 #[test]
@@ -147,5 +147,8 @@ fn a_system_changes_nothing_but_drafts_and_signs_nothing_for_outsiders() {
 fn a_name_has_one_restriction_and_unused_ones_are_left_out() {
     let refused = Pins::from_json(br#"{"enforced":false,"read_only":["a"],"drafts_only":["a"]}"#).unwrap_err();
     assert!(refused.to_string().contains("drafts_only.a: is in read_only, too"), "{refused}");
-    assert_eq!(crate::canonical::to_vec(&Pins::default()), br#"{"enforced":false,"keys":{},"imports_only":[]}"#);
+    assert_eq!(
+        crate::values::canonical::to_vec(&Pins::default()),
+        br#"{"enforced":false,"keys":{},"imports_only":[]}"#
+    );
 }

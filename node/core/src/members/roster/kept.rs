@@ -8,13 +8,13 @@ use serde::{Deserialize, Serialize};
 
 use super::keyring::{KeyUse, Keyring};
 use super::members::{MemberState, Roster, voters_of};
-use crate::canonical::{self, Hex32};
 use crate::list::{ListState, Publication};
 use crate::members::genesis::Genesis;
 use crate::members::member::MemberId;
 use crate::members::rule::Rules;
 use crate::members::spiffe::TrustDomain;
 use crate::signatures::merkle::Frontier;
+use crate::values::canonical::{self, Hex32};
 
 /// A roster, and the size of the command log that it was computed from. It only says which nodes to reach and to accept. Earlier votes and
 /// the list itself are proven by the commands alone.

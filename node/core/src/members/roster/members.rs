@@ -13,7 +13,7 @@ use crate::members::member::MemberId;
 use crate::members::rule::Rules;
 use crate::members::spiffe::TrustDomain;
 use crate::signatures::dsse::PublicKey;
-use crate::timestamp::Timestamp;
+use crate::values::timestamp::Timestamp;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]

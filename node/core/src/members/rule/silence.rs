@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::days_off::DaysOff;
 use super::fraction::Fraction;
-use crate::violation::{FieldProblem, Violations};
+use crate::values::violation::{FieldProblem, Violations};
 
 /// The parameters of the silence procedure. The defaults are those of UN sanctions committees, if they have one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]

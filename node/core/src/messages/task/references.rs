@@ -63,9 +63,9 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::code::{Code as _, RawCode};
     use crate::list::Motion;
     use crate::sharing::dossier::DossierChange;
+    use crate::values::code::{Code as _, RawCode};
 
     #[test]
     fn every_kind_refers_to_each_record_entry_and_ballot_among_its_arguments() {

@@ -3,9 +3,9 @@
 use std::fmt;
 
 use super::{ClockEvidence, DAY_S, UnreportedCause, Warning};
-use crate::count::counted;
 use crate::members::member::MemberId;
-use crate::timestamp::Timestamp;
+use crate::values::count::counted;
+use crate::values::timestamp::Timestamp;
 
 const REPLACE_FILE: &str = "issue a new one and replace the file; the node reloads it";
 const LEAST_BANDWIDTH: &str = "at least 256 kbit/s";

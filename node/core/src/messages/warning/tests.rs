@@ -1,8 +1,8 @@
 use std::collections::BTreeSet;
 
 use super::*;
-use crate::code::Code;
 use crate::testing::warnings;
+use crate::values::code::Code;
 
 #[test]
 fn every_warning_is_read_as_it_was_sent_and_names_no_command() {
@@ -17,6 +17,6 @@ fn every_warning_is_read_as_it_was_sent_and_names_no_command() {
 
 #[test]
 fn newer_evidence_makes_the_code_unknown() {
-    let raw = crate::code::RawCode::new("CLOCK_WRONG").with("evidence", &"newer");
+    let raw = crate::values::code::RawCode::new("CLOCK_WRONG").with("evidence", &"newer");
     assert_eq!(Warning::from_raw(&raw), None);
 }

@@ -1,7 +1,7 @@
 //! Reads a designation's legal basis. Lists put acts there, but also remarks ("Listed on: 17 Aug. 2017") and places in a regime
 //! ("Syria / Syrie: Schedule Part 2, item 74").
 
-use crate::edtf::PartialDate;
+use crate::values::edtf::PartialDate;
 
 /// Words for kinds of legal acts, in the languages of the lists.
 const ACTS: &str = "act arrêté code decision decree directive décision décret gesetz instrument law loi order ordinance ordinanza \

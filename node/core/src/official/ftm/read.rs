@@ -1,6 +1,5 @@
 //! Reads subjects, sanctions and attacks from entities.
 
-use crate::edtf::{DateRange, PartialDate};
 use crate::list::entry_graph::Relation;
 use crate::members::member::MemberId;
 use crate::official::ftm::entity::{Entity, kind_of};
@@ -10,6 +9,7 @@ use crate::subjects::subject::{
     Address, Contact, CountryCode, Craft, Identifier, Link, Name, NameKind, NameQuality, Programme, Slug, SourceRecord,
     Subject, SubjectKind,
 };
+use crate::values::edtf::{DateRange, PartialDate};
 
 /// What a subject's entity and the entities around it say.
 #[derive(Debug, Clone, PartialEq, Eq)]

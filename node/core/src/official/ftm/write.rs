@@ -1,6 +1,5 @@
 //! Writes subjects and measures as entities.
 
-use crate::edtf::{DateRange, PartialDate};
 use crate::list::Measure;
 use crate::list::entry_graph::Period;
 use crate::members::member::MemberId;
@@ -10,6 +9,7 @@ use crate::records::proposal::{IncidentMention, PublicPart};
 use crate::subjects::subject::{
     Address, Contact, Identifier, Link, Name, NameKind, NameQuality, SourceRecord, Subject, SubjectKind,
 };
+use crate::values::edtf::{DateRange, PartialDate};
 
 /// The longest values that FtM's tools accept, in characters. They cut or discard longer ones.
 pub(super) const NAME_MAX_CHARS: usize = 384;

@@ -14,7 +14,7 @@ use crate::official::gaps::history::History;
 use crate::official::gaps::listed_measure::is_under;
 use crate::official::gaps::normal::{letters, words};
 use crate::official::gaps::removed::Removed;
-use crate::timestamp::Timestamp;
+use crate::values::timestamp::Timestamp;
 
 /// How much of one fact is quoted, and how many facts of one field.
 const FACT_MAX_CHARS: usize = 200;

@@ -1,9 +1,9 @@
 //! How the details of two texts about a subject are compared.
 
-use crate::edtf::DateRange;
 use crate::official::gaps::missing_detail::MissingDetail;
 use crate::official::gaps::normal::words;
 use crate::subjects::subject::{Address, CountryCode, Identifier, Name, NameQuality, Slug};
+use crate::values::edtf::DateRange;
 
 /// A sort of detail.
 pub(super) trait Compared {

@@ -15,7 +15,7 @@ use crate::records::marking::{Marking, Tier};
 use crate::records::proposal::PublicPart;
 use crate::subjects::subject::{Slug, SourceRecord};
 use crate::testing::member;
-use crate::timestamp::Timestamp;
+use crate::values::timestamp::Timestamp;
 
 /// A detail that a version of a record can have.
 #[derive(Debug, Clone, PartialEq, Eq)]

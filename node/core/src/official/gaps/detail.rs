@@ -14,7 +14,7 @@ use crate::official::gaps::revision::{Edit, Revision};
 use crate::official::gaps::union::{Found, unite};
 use crate::records::proposal::PublicPart;
 use crate::subjects::subject::{Slug, SourceRecord};
-use crate::timestamp::Timestamp;
+use crate::values::timestamp::Timestamp;
 
 /// The missing details of an entry: names, birth dates, nationalities, identifiers, addresses and reasons. Details that do not fit into
 /// the text are left out, and so are reasons with an `unweighed` sentence, which has a gap of its own. `whose` is as in

@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::edtf::PartialDate;
 use crate::list::EntryId;
 use crate::official::designation::Designation;
 use crate::official::gaps::detail::id_of;
@@ -13,7 +12,8 @@ use crate::official::gaps::union::{Found, unite};
 use crate::records::marking::Marking;
 use crate::records::proposal::{Proposal, PublicPart};
 use crate::subjects::subject::{NameKind, Subject, SubjectKind};
-use crate::timestamp::Timestamp;
+use crate::values::edtf::PartialDate;
+use crate::values::timestamp::Timestamp;
 
 /// Makes a draft proposal from everything that official lists say about a subject, without duplicates, including the authorities'
 /// reasons. Its statement says what the author must still write. Until then it cannot be tabled. `None` if there is no designation.

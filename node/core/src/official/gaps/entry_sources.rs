@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::edtf::PartialDate;
 use crate::list::consolidated_text::ConsolidatedText;
 use crate::list::entry_graph::EntryGraph;
 use crate::list::{Entry, Measure};
@@ -13,7 +12,8 @@ use crate::official::gaps::pairing::Pairing;
 use crate::official::gaps::removed::Removed;
 use crate::records::proposal::PublicPart;
 use crate::subjects::subject::{Slug, SourceRecord, Subject};
-use crate::timestamp::Timestamp;
+use crate::values::edtf::PartialDate;
+use crate::values::timestamp::Timestamp;
 
 /// An entry that is listed, or that has a measure in force, and what it is compared with.
 #[derive(Debug, Clone, Copy)]

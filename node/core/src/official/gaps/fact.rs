@@ -2,7 +2,6 @@
 //!
 //! INVARIANT: every field is named here, so a new one does not compile until it gives facts or is exempt.
 
-use crate::edtf::DateRange;
 use crate::list::entry_graph::EntryGraph;
 use crate::official::designation::Designation;
 use crate::official::gaps::compared::Compared;
@@ -11,6 +10,7 @@ use crate::records::proposal::PublicPart;
 use crate::subjects::subject::{
     Address, Contact, CountryCode, Craft, Identifier, Link, Name, NameKind, NameQuality, Programme, Subject,
 };
+use crate::values::edtf::DateRange;
 
 /// A shorter sentence is part of many others by chance.
 const SENTENCE_MIN_LETTERS: usize = 12;

@@ -4,14 +4,14 @@ use std::collections::BTreeSet;
 use std::fmt;
 use std::str::FromStr;
 
-use crate::edtf::PartialDate;
 use crate::list::{EntryId, MeasureId};
 use crate::members::member::MemberId;
 use crate::official::gaps::missing_detail::MissingDetail;
 use crate::official::gaps::revision::Revision;
 use crate::records::record::CROCKFORD;
 use crate::subjects::subject::SourceRecord;
-use crate::timestamp::Timestamp;
+use crate::values::edtf::PartialDate;
+use crate::values::timestamp::Timestamp;
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Gap {

@@ -2,12 +2,12 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
-use crate::edtf::PartialDate;
 use crate::list::Measure;
 use crate::official::designation::{Designation, NON_SDN};
 use crate::official::same_subject::Profile;
 use crate::subjects::subject::{Programme, SourceRecord};
-use crate::timestamp::Timestamp;
+use crate::values::edtf::PartialDate;
+use crate::values::timestamp::Timestamp;
 
 /// One text of a record.
 #[derive(Debug, Clone)]

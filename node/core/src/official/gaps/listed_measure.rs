@@ -4,12 +4,12 @@
 
 use std::collections::BTreeSet;
 
-use crate::edtf::PartialDate;
 use crate::list::{Measure, MeasureId};
 use crate::official::designation::Designation;
 use crate::official::same_subject::{KnownNames, NameForms};
 use crate::subjects::subject::{Slug, SourceRecord, Subject, check_text};
-use crate::violation::Violations;
+use crate::values::edtf::PartialDate;
+use crate::values::violation::Violations;
 
 /// Leaves room for a number in a measure's id.
 const ID_BASE_MAX_CHARS: usize = 36;

@@ -3,7 +3,6 @@
 
 use std::collections::BTreeSet;
 
-use crate::edtf::PartialDate;
 use crate::list::Measure;
 use crate::official::designation::Designation;
 use crate::official::gaps::entry_sources::EntrySources;
@@ -13,6 +12,7 @@ use crate::official::gaps::listed_measure::GivenParts;
 use crate::official::gaps::missing_detail::MissingDetail;
 use crate::official::gaps::moved::Move;
 use crate::subjects::subject::Slug;
+use crate::values::edtf::PartialDate;
 
 /// One gap for all measures that have lost a programme.
 pub(super) fn moved_programme(sources: &EntrySources<'_>, basis: &Gap) -> Option<Gap> {

@@ -1,6 +1,6 @@
 //! A detail in which a source and an entry's text differ.
 
-crate::code::codes! {
+crate::values::code::codes! {
     /// Each `text` is the detail as a person would read it.
     #[derive(PartialOrd, Ord)]
     pub enum MissingDetail {

@@ -4,12 +4,12 @@ use std::collections::BTreeSet;
 
 use serde::{Deserialize, Serialize};
 
-use crate::canonical::Hex32;
 use crate::list::entry_graph::EntryGraph;
 use crate::official::gaps::compared::Compared;
 use crate::official::gaps::fact::{Fact, Facts, Field, parts_of_craft};
 use crate::records::proposal::PublicPart;
 use crate::subjects::subject::Name;
+use crate::values::canonical::Hex32;
 
 /// How many restored parts a warning names.
 const RESTORED_MAX: usize = 50;

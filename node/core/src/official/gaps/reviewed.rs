@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use crate::edtf::PartialDate;
 use crate::list::{ListState, Publication, PublishedEvent};
 use crate::official::gaps::gap::{Gap, GapKind, Remedy};
+use crate::values::edtf::PartialDate;
 
 /// Removes the gaps that any member's review has closed. That an entry has no measure left includes that lists have
 /// dropped it, so those gaps go, too. A review does not answer a removal that this node has imported on a later day.

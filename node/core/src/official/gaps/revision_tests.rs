@@ -5,12 +5,12 @@ use serde_json::json;
 
 use super::comparison_tests::{Scene, day, history, read};
 use super::*;
-use crate::canonical::Hex32;
 use crate::list::entry_graph::EntryGraph;
 use crate::official::designation::Designation;
 use crate::records::marking::{Marking, Tier};
 use crate::records::proposal::PublicPart;
 use crate::subjects::subject::{NameKind, NameQuality, SourceRecord};
+use crate::values::canonical::Hex32;
 
 const PLANT: &str = "He ran a filling plant";
 const ORDER: &str = "He personally ordered the attack";

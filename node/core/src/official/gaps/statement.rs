@@ -1,12 +1,12 @@
 //! The statement of case of a draft: what each record says, and who lists the subject. People add their own text.
 
-use crate::count::counted;
-use crate::edtf::PartialDate;
 use crate::official::citation::citation;
 use crate::official::designation::Designation;
 use crate::official::gaps::passage::{Passage, QUOTE_MAX_CHARS, gives_reasons, passages};
 use crate::official::gaps::quote::QUOTES_MAX_CHARS;
 use crate::records::proposal::Proposal;
+use crate::values::count::counted;
+use crate::values::edtf::PartialDate;
 
 const COMMON: &str = "Common grounds:";
 const LISTED_BY: &str = "Listed by:\n";

@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::edtf::PartialDate;
 use crate::list::{AttachedMeasure, Entry, EntryId, MeasureStanding};
 use crate::members::member::MemberId;
 use crate::official::gaps::gap::{Gap, GapId, GapKind, Remedy};
@@ -13,7 +12,8 @@ use crate::official::same_subject::{Group, Groups, Profile};
 use crate::official::scope::Scope;
 use crate::records::proposal::PublicPart;
 use crate::subjects::subject::{Slug, SourceRecord};
-use crate::timestamp::Timestamp;
+use crate::values::edtf::PartialDate;
+use crate::values::timestamp::Timestamp;
 
 /// The data to compare.
 #[derive(Debug, Clone, Copy)]

@@ -4,7 +4,6 @@ use proptest::prelude::*;
 
 use super::detail::missing_details;
 use super::*;
-use crate::canonical::{self, Hex32};
 use crate::list::{AttachedMeasure, Entry, EntryId, EntryStatus, Measure};
 use crate::members::member::MemberId;
 use crate::official::designation::Designation;
@@ -16,7 +15,8 @@ use crate::subjects::subject::{
     Address, Identifier, Name, NameKind, NameQuality, Slug, SourceRecord, Subject, SubjectKind,
 };
 use crate::testing::{measure, member, proposal_id};
-use crate::timestamp::Timestamp;
+use crate::values::canonical::{self, Hex32};
+use crate::values::timestamp::Timestamp;
 
 /// Official lists, the agreed list, and the members that take part.
 struct World {

@@ -2,13 +2,13 @@
 
 use serde::Serialize;
 
-use crate::canonical;
 use crate::official::designation::Designation;
 use crate::official::gaps::compared::Compared;
 use crate::official::gaps::fact::{Fact, Stated};
 use crate::official::gaps::missing_detail::MissingDetail;
 use crate::official::gaps::normal::words;
 use crate::subjects::subject::{Contact, Craft, Link, Name, NameKind, Programme, SourceRecord, Subject};
+use crate::values::canonical;
 
 /// A detail that records have and the subject's text lacks.
 #[derive(Debug, Clone, PartialEq, Eq)]

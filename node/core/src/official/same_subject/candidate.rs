@@ -4,12 +4,12 @@ use std::borrow::Cow;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::edtf::DateRange;
 use crate::official::same_subject::evidence::{Reason, is_craft};
 use crate::official::same_subject::groups::{Group, Groups};
 use crate::official::same_subject::join::pair;
 use crate::official::same_subject::profile::{ONE_NAME, Profile, has_name_alike, has_one_name, overlap};
 use crate::subjects::subject::{CountryCode, SourceRecord, SubjectKind};
+use crate::values::edtf::DateRange;
 
 /// Two records whose subjects may be the same.
 #[derive(Debug, Clone, PartialEq, Eq)]

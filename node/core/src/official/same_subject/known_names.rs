@@ -62,9 +62,9 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::canonical::Hex32;
     use crate::official::same_subject::SubjectDigests;
     use crate::subjects::subject::Subject;
+    use crate::values::canonical::Hex32;
 
     fn subject(kind: &str, name: &str) -> Subject {
         serde_json::from_value(json!({"kind": kind, "names": [{"full": name, "kind": "primary"}]})).unwrap()

@@ -6,11 +6,11 @@ use serde::{Deserialize, Serialize};
 
 use super::name::COMMON_WORDS;
 use super::prose::{Prose, sorted, words};
-use crate::canonical::Hex32;
 use crate::list::EntryId;
 use crate::records::proposal::PublicPart;
 use crate::sha256;
 use crate::subjects::subject::{Link, NameQuality, SourceRecord, Subject, SubjectKind};
+use crate::values::canonical::Hex32;
 
 /// The names and records of one entry, in all its texts. Other spellings than these are not found.
 #[derive(Debug)]

@@ -4,7 +4,6 @@ use std::hash::{Hash, Hasher};
 use std::ops::{Deref, DerefMut};
 use std::sync::Arc;
 
-use crate::edtf::{DateRange, PartialDate};
 use crate::list::{EntryId, Measure};
 use crate::official::designation::Designation;
 use crate::official::same_subject::evidence::{UniqueNumber, is_craft};
@@ -12,7 +11,8 @@ use crate::official::same_subject::name::ComparedName;
 use crate::records::proposal::PublicPart;
 use crate::subjects::subject::{CountryCode, Programme, Slug, SourceRecord, Subject, SubjectKind};
 use crate::text::phrases::{Phrase, SearchableTexts};
-use crate::timestamp::Timestamp;
+use crate::values::edtf::{DateRange, PartialDate};
+use crate::values::timestamp::Timestamp;
 
 /// Clones share their data, so the same records can be grouped several times.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -8,10 +8,10 @@ use serde::{Deserialize, Serialize};
 use super::evidence::UniqueNumber;
 use super::mention::WordsOfName;
 use super::profile::Profile;
-use crate::canonical::Hex32;
 use crate::list::EntryId;
 use crate::sha256;
 use crate::subjects::subject::{NameQuality, SourceRecord, Subject, SubjectKind};
+use crate::values::canonical::Hex32;
 
 /// What is kept of one annulled subject.
 #[derive(Debug, Clone, Serialize, Deserialize)]

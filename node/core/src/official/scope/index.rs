@@ -3,10 +3,10 @@
 use std::collections::{HashMap, HashSet};
 
 use super::rules::{Concern, Exclude};
-use crate::edtf::{DateRange, PartialDate};
 use crate::official::same_subject::{Group, Groups};
 use crate::subjects::subject::{Programme, SourceRecord};
 use crate::text::phrases::Phrase;
+use crate::values::edtf::{DateRange, PartialDate};
 
 /// Made in one pass over the records. Only a rule by text needs another pass.
 pub(super) struct Index<'a> {

@@ -4,8 +4,8 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use crate::edtf::DateRange;
 use crate::subjects::subject::{Programme, SourceRecord};
+use crate::values::edtf::DateRange;
 
 /// A rule that includes subjects. In its text form it has exactly one of `programme`, `legal_basis`, `text`, `linked_to` and `record`.
 /// `listed` can go with `programme`, and `steps` with `linked_to`.
@@ -177,6 +177,6 @@ mod text {
     }
 
     pub(super) fn deserialize<'de, D: Deserializer<'de>>(d: D) -> Result<SourceRecord, D::Error> {
-        crate::canonical::parse_str(d)
+        crate::values::canonical::parse_str(d)
     }
 }

@@ -95,6 +95,8 @@ mod tests {
         let changes =
             People { people: (0..People::MAX_PEOPLE).map(row).collect(), ..before.clone() }.changes_since(&before);
         assert_eq!(changes.last().unwrap().because, ["1100"]);
-        assert!(crate::canonical::to_vec(&changes).len() < crate::audit::access::bundle::RECORD_MAX_BYTES * 3 / 4);
+        assert!(
+            crate::values::canonical::to_vec(&changes).len() < crate::audit::access::bundle::RECORD_MAX_BYTES * 3 / 4
+        );
     }
 }

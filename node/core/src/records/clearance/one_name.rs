@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::person::Person;
-use crate::violation::{FieldProblem, Violations};
+use crate::values::violation::{FieldProblem, Violations};
 
 /// Refuses a display name that is also another person's name or display name.
 pub(super) fn check(people: &BTreeMap<String, Person>, violations: &mut Violations) {

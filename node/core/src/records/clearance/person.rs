@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 
 use crate::records::marking::{Compartment, Tier};
-use crate::violation::{Explained, FieldProblem, Violations};
+use crate::values::violation::{Explained, FieldProblem, Violations};
 
 /// One human, in all their roles.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

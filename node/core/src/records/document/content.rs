@@ -8,7 +8,7 @@ use crate::records::document::title::Title;
 use crate::records::marking::Marking;
 use crate::records::proposal::Source;
 use crate::records::record::RecordId;
-use crate::violation::Violations;
+use crate::values::violation::Violations;
 
 /// The title of a document, and what it answers. Also for the part that the `read` view shows.
 pub(super) trait Named {

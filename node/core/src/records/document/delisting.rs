@@ -5,7 +5,7 @@ use crate::records::document::content::{Content, Named};
 use crate::records::document::title::Title;
 use crate::records::marking::Marking;
 use crate::records::record::{RecordId, RecordKind};
-use crate::violation::{Cause, Violations};
+use crate::values::violation::{Cause, Violations};
 
 impl DelistingRequest {
     pub(super) fn read_body(&self) -> Self {

@@ -2,7 +2,6 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::canonical::{Hex32, SafeInt};
 use crate::records::document::content::{Content, Named, SourcesBody};
 use crate::records::document::evidence_sources::{Collected, CustodyEvent, EvidenceSources};
 use crate::records::document::link_target::LinkTarget;
@@ -10,8 +9,9 @@ use crate::records::document::title::Title;
 use crate::records::marking::Marking;
 use crate::records::proposal::{Proposal, Reliability, check_count};
 use crate::subjects::subject::{Slug, Subject, check_prose, check_text};
-use crate::timestamp::Timestamp;
-use crate::violation::{FieldProblem, Violations};
+use crate::values::canonical::{Hex32, SafeInt};
+use crate::values::timestamp::Timestamp;
+use crate::values::violation::{FieldProblem, Violations};
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]

@@ -2,9 +2,9 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::canonical::{Hex32, SafeInt};
-use crate::edtf::DateRange;
-use crate::timestamp::Timestamp;
+use crate::values::canonical::{Hex32, SafeInt};
+use crate::values::edtf::DateRange;
+use crate::values::timestamp::Timestamp;
 
 /// What the `read_sources` view adds to an evidence reference.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

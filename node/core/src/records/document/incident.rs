@@ -2,13 +2,13 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::edtf::DateRange;
 use crate::records::document::content::{Content, Named, SourcesBody};
 use crate::records::document::title::Title;
 use crate::records::marking::Marking;
 use crate::records::proposal::{Proposal, Source, check_count, check_sources};
 use crate::subjects::subject::{CountryCode, Subject, check_prose, check_text};
-use crate::violation::Violations;
+use crate::values::edtf::DateRange;
+use crate::values::violation::Violations;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]

@@ -12,7 +12,7 @@ use crate::records::marking::Marking;
 use crate::records::proposal::{IncidentMention, Proposal, check_count, check_incidents};
 use crate::records::record::{RecordId, RecordKind, VersionId};
 use crate::subjects::subject::{Name, check_prose, check_text};
-use crate::violation::{Cause, FieldProblem, Violations};
+use crate::values::violation::{Cause, FieldProblem, Violations};
 
 /// A request for records that the asker does not hold.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

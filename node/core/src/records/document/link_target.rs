@@ -5,9 +5,9 @@ use std::str::FromStr;
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use crate::canonical;
 use crate::list::EntryId;
 use crate::records::record::{RecordId, RecordKind};
+use crate::values::canonical;
 
 /// A record, or an entry of the list. Everybody may discover entries.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -11,8 +11,8 @@ use crate::records::marking::Marking;
 use crate::records::proposal::Proposal;
 use crate::records::record::{RecordId, RecordKind};
 use crate::subjects::subject::check_prose;
-use crate::timestamp::Timestamp;
-use crate::violation::{Cause, FieldProblem, Violations};
+use crate::values::timestamp::Timestamp;
+use crate::values::violation::{Cause, FieldProblem, Violations};
 
 /// A request to the originator to release a record to another party.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

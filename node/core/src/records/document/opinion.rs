@@ -9,7 +9,7 @@ use crate::records::marking::Marking;
 use crate::records::proposal::Proposal;
 use crate::records::record::{RecordId, RecordKind};
 use crate::subjects::subject::check_prose;
-use crate::violation::{Cause, FieldProblem, Violations};
+use crate::values::violation::{Cause, FieldProblem, Violations};
 
 /// A partner's answer to a shared proposal. It has no legal effect.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

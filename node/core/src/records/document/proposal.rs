@@ -4,7 +4,7 @@ use crate::records::document::content::{Content, Named, SourcesBody};
 use crate::records::document::title::Title;
 use crate::records::marking::Marking;
 use crate::records::proposal::{Proposal, ProposalRead};
-use crate::violation::Violations;
+use crate::values::violation::Violations;
 
 impl Named for Proposal {
     fn title(&self) -> Title {

@@ -8,7 +8,7 @@ use crate::records::marking::Marking;
 use crate::records::proposal::Proposal;
 use crate::records::record::RecordId;
 use crate::subjects::subject::check_prose;
-use crate::violation::Violations;
+use crate::values::violation::Violations;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]

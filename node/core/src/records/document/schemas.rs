@@ -8,13 +8,13 @@ use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde_json::{Value, json};
 
 use super::{Evidence, Incident, Inquiry, LinkTarget};
-use crate::canonical::{Hex32, SafeInt};
-use crate::edtf::{DateRange, PartialDate};
 use crate::list::EntryId;
 use crate::records::marking::Compartment;
 use crate::records::proposal::Proposal;
 use crate::subjects::subject::country::country_codes;
 use crate::subjects::subject::{CountryCode, Script, Slug};
+use crate::values::canonical::{Hex32, SafeInt};
+use crate::values::edtf::{DateRange, PartialDate};
 use crate::{MemberId, Timestamp};
 
 const DATE: &str = "[0-9]{4}(-(0[1-9]|1[0-2])(-(0[1-9]|[12][0-9]|3[01]))?)?~?";

@@ -1,6 +1,6 @@
 use super::*;
-use crate::code::Code as _;
 use crate::records::marking::{Caveat, Tier};
+use crate::values::code::Code as _;
 
 fn id(text: &str) -> RecordId {
     text.parse().unwrap()
@@ -56,7 +56,7 @@ fn custody_is_only_ever_appended_to() {
     let mut bent = next.clone();
     bent.custody[0].seal = Some("S-2".into());
     assert_eq!(bent.continues(&first), Err(NotAppended::Custody(0)));
-    next.sha256 = Some(crate::canonical::Hex32([1; 32]));
+    next.sha256 = Some(crate::values::canonical::Hex32([1; 32]));
     assert_eq!(next.continues(&first), Err(NotAppended::Material));
 }
 

@@ -5,7 +5,7 @@ use crate::members::member::MemberId;
 use crate::records::document::stance::Stance;
 use crate::records::record::RecordId;
 
-crate::code::codes! {
+crate::values::code::codes! {
     #[derive(thiserror::Error)]
     pub enum Title {
         /// What its author wrote.

@@ -6,11 +6,11 @@ use std::ops::RangeInclusive;
 
 use serde::{Deserialize, Serialize};
 
-use crate::canonical;
 use crate::members::member::MemberId;
 use crate::records::marking::{Marking, Tier};
-use crate::timestamp::Timestamp;
-use crate::violation::{FieldProblem, Violations};
+use crate::values::canonical;
+use crate::values::timestamp::Timestamp;
+use crate::values::violation::{FieldProblem, Violations};
 
 /// The meaning of one country's classification, and the period in which it was used.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

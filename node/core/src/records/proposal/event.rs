@@ -3,9 +3,9 @@
 use serde::{Deserialize, Serialize};
 
 use crate::Timestamp;
-use crate::edtf::{DateRange, PartialDate};
 use crate::subjects::subject::{Slug, Subject, check_text};
-use crate::violation::{FieldProblem, Violations};
+use crate::values::edtf::{DateRange, PartialDate};
+use crate::values::violation::{FieldProblem, Violations};
 
 /// The time zone in which a day begins first is so far ahead of UTC.
 const AHEAD_MICROS: i64 = 14 * 3_600 * 1_000_000;

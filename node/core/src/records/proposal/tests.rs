@@ -34,8 +34,8 @@ fn measures_that_nobody_can_impose_are_not_tabled() {
 
 #[test]
 fn documents_without_an_involvement_keep_their_bytes() {
-    let bytes = crate::canonical::to_vec(&part(""));
+    let bytes = crate::values::canonical::to_vec(&part(""));
     assert!(!String::from_utf8(bytes).unwrap().contains("involvement"));
-    let bytes = crate::canonical::to_vec(&part(r#","involvement":["uses","develops"]"#));
+    let bytes = crate::values::canonical::to_vec(&part(r#","involvement":["uses","develops"]"#));
     assert!(String::from_utf8(bytes).unwrap().ends_with(r#""involvement":["develops","uses"]}"#));
 }

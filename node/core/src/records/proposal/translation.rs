@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 
 use crate::subjects::subject::{Slug, check_prose};
-use crate::violation::{FieldProblem, Violations};
+use crate::values::violation::{FieldProblem, Violations};
 
 /// A translation of the statement of case. Only the statement itself is authentic.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

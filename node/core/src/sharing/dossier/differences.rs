@@ -64,8 +64,8 @@ impl fmt::Display for Difference {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::code::{Code as _, RawCode};
     use crate::sharing::dossier::DossierChange;
+    use crate::values::code::{Code as _, RawCode};
 
     #[test]
     fn a_long_text_does_not_crowd_out_a_short_fact_and_the_differences_can_be_absent() {

@@ -1,12 +1,12 @@
 //! The rule by which a share's row changes.
 
-use crate::canonical::{self, Hex32};
 use crate::sharing::release::Share;
 use crate::sharing::share_row::event::{ProvenCopy, ShareEvent, ShareLine, StoreFacts};
 use crate::sharing::share_row::row::{
     GivenShare, LaterDecision, LostTakeBack, Report, ReportedCopy, ShareDecision, ShareRow, TakingBack,
 };
 use crate::sharing::share_terms::{EndedTerms, KnownTerms, ShareTerms};
+use crate::values::canonical::{self, Hex32};
 use crate::{RecordId, Timestamp, VersionId, sha256};
 
 /// A row after an event, and what else the store must do in the same transaction.

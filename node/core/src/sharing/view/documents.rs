@@ -5,14 +5,14 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::canonical::{self, Hex32};
-use crate::digest::sha256_of;
 use crate::members::member::MemberId;
 use crate::records::document::{Document, LinkTarget, ReadBody, SourcesBody};
 use crate::records::marking::Marking;
 use crate::records::record::{RecordId, RecordKind, VersionId};
 use crate::sharing::release::ReleaseLevel;
-use crate::timestamp::Timestamp;
+use crate::values::canonical::{self, Hex32};
+use crate::values::digest::sha256_of;
+use crate::values::timestamp::Timestamp;
 
 /// Shows that the record exists, without its title or subject.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

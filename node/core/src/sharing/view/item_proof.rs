@@ -3,10 +3,10 @@
 
 use ed25519_dalek::VerifyingKey;
 
-use crate::canonical::{self, Hex32};
 use crate::sharing::view::page::{PAGE_TYPE, PageItem, PageStatement, RefusedPage, SealedItem};
 use crate::signatures::dsse::Envelope;
 use crate::signatures::merkle;
+use crate::values::canonical::{self, Hex32};
 
 /// A stored item with its proof.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -6,7 +6,6 @@
 use ed25519_dalek::{SigningKey, VerifyingKey};
 use serde::{Deserialize, Serialize};
 
-use crate::canonical::{self, Hex32, InvalidJson};
 use crate::members::member::MemberId;
 use crate::records::document::Document;
 use crate::records::record::RecordId;
@@ -15,7 +14,8 @@ use crate::sharing::view::documents::{
 };
 use crate::signatures::dsse::{Envelope, InvalidEnvelope};
 use crate::signatures::merkle::{self, MerkleLog};
-use crate::timestamp::Timestamp;
+use crate::values::canonical::{self, Hex32, InvalidJson};
+use crate::values::timestamp::Timestamp;
 
 /// What the receiver must do with a record.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -3,9 +3,9 @@
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-use crate::edtf::DateRange;
 use crate::list::EntryId;
 use crate::list::entry_graph::{End, EndStatus, EntryGraph, Held, Tie, ties_on};
+use crate::values::edtf::DateRange;
 
 /// The most rows of a chain.
 const ROWS_MAX: usize = 200;

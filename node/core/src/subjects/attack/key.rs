@@ -1,8 +1,8 @@
 //! The key of an attack.
 
-use crate::canonical::Hex32;
 use crate::records::proposal::IncidentMention;
 use crate::sha256;
+use crate::values::canonical::Hex32;
 
 /// How many characters of a place's name are used in a key.
 const PLACE_MAX_CHARS: usize = 48;

@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::approvals::approval::CautionCode;
-use crate::edtf::DateRange;
 use crate::list::EntryId;
 use crate::records::proposal::IncidentMention;
 use crate::subjects::attack::key::{hyphenated, key};
+use crate::values::edtf::DateRange;
 
 /// The most other spellings that a warning names.
 const NAMED_MAX: usize = 3;

@@ -45,6 +45,6 @@ impl Serialize for Slug {
 
 impl<'de> Deserialize<'de> for Slug {
     fn deserialize<D: Deserializer<'de>>(d: D) -> Result<Self, D::Error> {
-        crate::canonical::parse_str(d)
+        crate::values::canonical::parse_str(d)
     }
 }

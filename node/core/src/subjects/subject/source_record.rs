@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use crate::list::entry_id::EntryId;
 use crate::subjects::subject::slug::Slug;
 use crate::subjects::subject::text::{SHORT_MAX_CHARS, short};
-use crate::violation::Violations;
+use crate::values::violation::Violations;
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]

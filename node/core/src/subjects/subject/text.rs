@@ -1,6 +1,6 @@
 //! Checks texts that people write.
 
-use crate::violation::{FieldProblem, Violations};
+use crate::values::violation::{FieldProblem, Violations};
 
 /// The longest short text, such as an identifier or a part of an address.
 pub(super) const SHORT_MAX_CHARS: usize = 1_000;

@@ -6,7 +6,7 @@ use std::fs;
 use std::path::Path;
 
 use aws_lc_rs::aead::{AES_256_GCM, Aad, LessSafeKey, Nonce, UnboundKey};
-use comity_core::canonical::Hex32;
+use comity_core::values::canonical::Hex32;
 use sqlx::sqlite::SqliteConnectOptions;
 use sqlx::{AssertSqlSafe, Column as _, ConnectOptions as _, Row as _};
 

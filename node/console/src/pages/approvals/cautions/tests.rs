@@ -1,8 +1,8 @@
 //! `docs/warnings.md` has every warning in both languages, with the same invented arguments for all.
 
 use comity_core::approvals::approval::ApprovalWarning;
-use comity_core::code::{Code as _, RawCode};
 use comity_core::list::BallotOutcome;
+use comity_core::values::code::{Code as _, RawCode};
 use serde_json::{Value, json};
 
 use super::*;

@@ -1,7 +1,7 @@
 //! The limits of the format, and why a bundle proves nothing.
 
-use crate::canonical::Hex32;
 use crate::signatures::checkpoint::InvalidCheckpoint;
+use crate::values::canonical::Hex32;
 
 /// The format that this software writes and reads. It is the first line.
 pub const FORMAT: &str = "comity/access-bundle/v1";
@@ -16,7 +16,7 @@ pub const RECORD_MAX_BYTES: usize = 256 * 1024;
 /// The most earlier checkpoints that a bundle has proofs for.
 pub const OLDER_MAX: usize = 16;
 /// The longest log: the largest integer of I-JSON.
-pub const SIZE_MAX: u64 = crate::canonical::MAX_INTEGER;
+pub const SIZE_MAX: u64 = crate::values::canonical::MAX_INTEGER;
 
 /// Why a bundle proves nothing.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

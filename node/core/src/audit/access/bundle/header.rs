@@ -1,9 +1,9 @@
 //! The beginning of a bundle: a few lines of text, the signed checkpoint, and the proofs for earlier checkpoints.
 
 use crate::audit::access::bundle::format::{FORMAT, InvalidBundle, NOTE_MAX_BYTES, OLDER_MAX, SIZE_MAX};
-use crate::canonical::Hex32;
 use crate::signatures::checkpoint::SignedCheckpoint;
-use crate::timestamp::Timestamp;
+use crate::values::canonical::Hex32;
+use crate::values::timestamp::Timestamp;
 
 /// Which leaves a bundle has.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

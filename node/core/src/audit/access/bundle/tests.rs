@@ -2,10 +2,10 @@ use proptest::prelude::*;
 
 use super::*;
 use crate::audit::access::LogRoster;
-use crate::canonical::Hex32;
 use crate::signatures::checkpoint::SignedCheckpoint;
 use crate::signatures::merkle;
 use crate::testing::{AccessLogOf, Federation, member, tries};
+use crate::values::canonical::Hex32;
 
 fn sample(leaves: u64) -> (Federation, AccessLogOf) {
     (Federation::new(4), AccessLogOf::sample(member("FR"), member("DE"), leaves))

@@ -9,10 +9,10 @@ use crate::audit::access::bundle::format::{
 use crate::audit::access::bundle::header::{Header, Lines, OlderHead, Shape};
 use crate::audit::access::bundle::write::{hashes_after_run, hashes_before, run_end};
 use crate::audit::access::{AccessLeaf, AccessRecord};
-use crate::canonical::Hex32;
 use crate::signatures::checkpoint::SignedCheckpoint;
 use crate::signatures::merkle::{self, Frontier, Subtree, inclusion_path_len};
-use crate::timestamp::Timestamp;
+use crate::values::canonical::Hex32;
+use crate::values::timestamp::Timestamp;
 
 /// The number and the hash before the bytes of a leaf.
 const LEAF_HEAD_BYTES: usize = 8 + 32;

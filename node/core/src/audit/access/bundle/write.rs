@@ -3,8 +3,8 @@
 use crate::audit::access::AccessLeaf;
 use crate::audit::access::bundle::format::RUN_LEAVES;
 use crate::audit::access::bundle::header::{Header, Shape};
-use crate::canonical::Hex32;
 use crate::signatures::merkle::{MerkleLog, Subtree};
+use crate::values::canonical::Hex32;
 
 /// The subtrees whose hashes come before the first leaf: those to the left of a range. None for selected leaves.
 pub fn hashes_before(shape: Shape, first: u64) -> Vec<Subtree> {

@@ -5,7 +5,7 @@ use super::{Person, World};
 use crate::list::{Command, Motion};
 use crate::members::member::MemberId;
 use crate::members::roster::MemberStatus;
-use crate::timestamp::Timestamp;
+use crate::values::timestamp::Timestamp;
 
 impl World {
     /// Whether a node must accept the command, if it is new, well formed and correctly signed.

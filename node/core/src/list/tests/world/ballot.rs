@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use crate::canonical::Hex32;
 use crate::list::{BallotId, Choice, Motion, Vote};
 use crate::members::calendar::months_after;
 use crate::members::member::MemberId;
 use crate::members::rule::{Rule, Silence};
-use crate::timestamp::Timestamp;
+use crate::values::canonical::Hex32;
+use crate::values::timestamp::Timestamp;
 
 /// How a ballot ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

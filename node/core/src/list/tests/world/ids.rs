@@ -3,7 +3,7 @@
 use super::World;
 use crate::list::{BallotId, Command, CommandId};
 use crate::members::calendar::days_after;
-use crate::timestamp::Timestamp;
+use crate::values::timestamp::Timestamp;
 
 /// The id of an accepted command.
 #[derive(Debug, Clone)]

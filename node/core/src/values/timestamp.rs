@@ -89,7 +89,7 @@ impl Serialize for Timestamp {
 
 impl<'de> Deserialize<'de> for Timestamp {
     fn deserialize<D: Deserializer<'de>>(d: D) -> Result<Self, D::Error> {
-        crate::canonical::parse_str(d)
+        crate::values::canonical::parse_str(d)
     }
 }
 

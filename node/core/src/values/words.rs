@@ -45,11 +45,11 @@ macro_rules! words {
         }
 
         impl std::str::FromStr for $name {
-            type Err = $crate::words::UnknownWord;
+            type Err = $crate::values::words::UnknownWord;
 
-            fn from_str(text: &str) -> Result<Self, $crate::words::UnknownWord> {
+            fn from_str(text: &str) -> Result<Self, $crate::values::words::UnknownWord> {
                 let found = Self::ALL.iter().copied().find(|known| known.as_str() == text);
-                found.ok_or($crate::words::UnknownWord(&[$($word),+]))
+                found.ok_or($crate::values::words::UnknownWord(&[$($word),+]))
             }
         }
     };

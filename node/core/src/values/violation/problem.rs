@@ -3,7 +3,7 @@
 use crate::members::member::MemberId;
 use crate::records::marking::tier::Tier;
 
-crate::code::codes! {
+crate::values::code::codes! {
     /// The kind of a problem. Clients choose their words by it.
     #[derive(thiserror::Error)]
     pub enum FieldProblem {

@@ -92,7 +92,7 @@ macro_rules! codes {
             $($(#[$variant_attribute])* $variant $({ $($(#[$field_attribute])* $field: $kind),+ })?),+
         }
 
-        impl $crate::code::Code for $name {
+        impl $crate::values::code::Code for $name {
             const CODES: &'static [&'static str] = &[$($code),+];
 
             fn code(&self) -> &'static str {
@@ -101,15 +101,15 @@ macro_rules! codes {
                 }
             }
 
-            fn to_raw(&self) -> $crate::code::RawCode {
+            fn to_raw(&self) -> $crate::values::code::RawCode {
                 match self {
                     $(Self::$variant $({ $($field),+ })? => {
-                        $crate::code::RawCode::new($code)$($(.with(stringify!($field), $field))+)?
+                        $crate::values::code::RawCode::new($code)$($(.with(stringify!($field), $field))+)?
                     })+
                 }
             }
 
-            fn from_raw(raw: &$crate::code::RawCode) -> Option<Self> {
+            fn from_raw(raw: &$crate::values::code::RawCode) -> Option<Self> {
                 match raw.code.as_str() {
                     $($code => Some(Self::$variant $({ $($field: raw.argument(stringify!($field))?),+ })?),)+
                     _ => None,
@@ -125,14 +125,14 @@ macro_rules! serialized_as_raw {
     ($name:ident) => {
         impl serde::Serialize for $name {
             fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-                serde::Serialize::serialize(&$crate::code::Code::to_raw(self), serializer)
+                serde::Serialize::serialize(&$crate::values::code::Code::to_raw(self), serializer)
             }
         }
 
         impl<'de> serde::Deserialize<'de> for $name {
             fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
                 let raw = serde::Deserialize::deserialize(deserializer)?;
-                $crate::code::Code::from_raw(&raw).ok_or_else(|| serde::de::Error::custom("unknown code"))
+                $crate::values::code::Code::from_raw(&raw).ok_or_else(|| serde::de::Error::custom("unknown code"))
             }
         }
     };

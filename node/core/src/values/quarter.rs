@@ -9,8 +9,8 @@ use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use crate::edtf::PartialDate;
-use crate::timestamp::Timestamp;
+use crate::values::edtf::PartialDate;
+use crate::values::timestamp::Timestamp;
 
 /// A calendar quarter, by its first day.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -98,7 +98,7 @@ impl Serialize for Quarter {
 
 impl<'de> Deserialize<'de> for Quarter {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        crate::canonical::parse_str(deserializer)
+        crate::values::canonical::parse_str(deserializer)
     }
 }
 

@@ -100,8 +100,8 @@ impl Violations {
     }
 }
 
-impl From<crate::canonical::InvalidJson> for Violations {
-    fn from(error: crate::canonical::InvalidJson) -> Self {
+impl From<crate::values::canonical::InvalidJson> for Violations {
+    fn from(error: crate::values::canonical::InvalidJson) -> Self {
         Self::one(error.path, FieldProblem::invalid(error.problem))
     }
 }
