@@ -21,15 +21,15 @@ use tonic::transport::Channel;
 use crate::applied::{Applied, Position};
 use crate::boxed::boxed;
 use crate::config::{Timing, Tuning};
-use crate::forwarding::Forwarder;
 use crate::list_age::{LeaderContact, QuorumAge};
 use crate::log_store::{AccessLogMark, LogStore, WitnessedHead};
 use crate::peers::Peers;
-use crate::pool::Pool;
 use crate::pull::Puller;
 use crate::server::PeerConsensus;
 use crate::state_machine::Raft;
 use crate::stored_states::StoredStates;
+use crate::submission::forwarding::Forwarder;
+use crate::submission::pool::Pool;
 
 /// This node's part in the replicated list. Cheap to clone.
 ///

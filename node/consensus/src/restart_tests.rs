@@ -11,8 +11,8 @@ use super::*;
 use crate::applied::Applied;
 use crate::log_store::{LogOwner, Purged};
 use crate::packed_file;
-use crate::pool::Pool;
 use crate::state_machine::StateMachine;
+use crate::submission::pool::Pool;
 use crate::types::{Command, Entry, LogId, Payload, RaftLeaderId, StoredMembership};
 
 const FIRST: u64 = SEGMENT_COMMANDS;

@@ -19,14 +19,14 @@ use crate::applied::Applied;
 use crate::guard::{Guard, commands_of};
 use crate::list_age::LeaderContact;
 use crate::pages::{self, Pages};
-use crate::pool::Pool;
-use crate::proposer::{self, Proposer};
 use crate::pull::{Pulled, Puller};
 use crate::read_index::{self, ReadIndex};
 use crate::rejection::PeerRejection;
 use crate::sender::KnownSender;
 use crate::snapshot::Snapshot;
 use crate::state_machine::Raft;
+use crate::submission::pool::Pool;
+use crate::submission::proposer::{self, Proposer};
 use crate::types::{Keys, Membership, TypeConfig, Vote};
 use crate::verify;
 use crate::wire::{

@@ -12,10 +12,10 @@ use openraft::{EntryPayload, OptionalSend};
 use crate::annulled::Annulled;
 use crate::applied::Applied;
 use crate::log_store::{LogStore, Purged};
-use crate::pool::Pool;
 use crate::snapshot::{Snapshot, SnapshotBuilder, SnapshotData};
 use crate::staged::{Staged, erased_texts};
 use crate::stored_states::StoredStates;
+use crate::submission::pool::Pool;
 use crate::types::{Command, Keys, LogId, Outcome, SnapshotMeta, StoredMembership, TypeConfig};
 use crate::verify;
 

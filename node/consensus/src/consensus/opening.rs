@@ -16,7 +16,6 @@ use crate::applied::Applied;
 use crate::archiver;
 use crate::boxed::boxed;
 use crate::config::{ConsensusConfig, Timing, Tuning};
-use crate::forwarding::{Forwarder, Nodes};
 use crate::guard::Guard;
 use crate::list_age::{LeaderContact, QuorumAge};
 use crate::log_store::{Leaves, LogOwner, LogStore, OpenLogError};
@@ -26,9 +25,6 @@ use crate::membership_steps;
 use crate::network::PeerNetworks;
 use crate::pages;
 use crate::peers::{Dial, Peers};
-use crate::pending;
-use crate::pool::Pool;
-use crate::proposer::Proposer;
 use crate::pull::Puller;
 use crate::replay::ReplayError;
 use crate::restart;
@@ -37,6 +33,10 @@ use crate::server::{self, PeerConsensus};
 use crate::state_machine::{Raft, StateMachine};
 use crate::state_upkeep;
 use crate::stored_states::StoredStates;
+use crate::submission::forwarding::{Forwarder, Nodes};
+use crate::submission::pending;
+use crate::submission::pool::Pool;
+use crate::submission::proposer::Proposer;
 use crate::texts;
 
 /// After how many election timeouts without a leader a node asks others for newer commands.

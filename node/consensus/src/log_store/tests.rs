@@ -7,8 +7,8 @@ use openraft::testing::log::{StoreBuilder, Suite};
 
 use super::*;
 use crate::applied::Applied;
-use crate::pool::Pool;
 use crate::state_machine::StateMachine;
+use crate::submission::pool::Pool;
 use crate::types::{Command, Payload, RaftLeaderId, TypeConfig, Vote};
 use openraft::storage::{RaftLogReader as _, RaftLogStorage as _};
 

@@ -14,9 +14,9 @@ use tokio::time::{Instant, timeout_at};
 
 use crate::applied::Applied;
 use crate::copy_spacing::CROSSINGS;
-use crate::proposals::Proposals;
 use crate::rejection::PeerRejection;
 use crate::state_machine::Raft;
+use crate::submission::proposals::Proposals;
 use crate::types::{Command, Keys, NodeId};
 use crate::verify;
 

@@ -4,7 +4,7 @@ use comity_core::list::Submission;
 use futures::future::join_all;
 
 use super::*;
-use crate::proposer::Proposed;
+use crate::submission::proposer::Proposed;
 
 const FAST: NodeId = 1;
 const SLOW: NodeId = 3;

@@ -11,8 +11,8 @@ use openraft::async_runtime::WatchReceiver as _;
 use tokio::time::Instant;
 
 use crate::consensus::{Consensus, Inner};
-use crate::forwarding::Priority;
-use crate::pool::{PendingCommand, RESUBMIT_MAX_COMMANDS};
+use crate::submission::forwarding::Priority;
+use crate::submission::pool::{PendingCommand, RESUBMIT_MAX_COMMANDS};
 use crate::types::Command;
 use crate::wire::{self, ANNOUNCE_MAX_COMMANDS, BATCH_MAX_BYTES};
 

@@ -15,7 +15,7 @@ use tokio::time::{Instant, sleep_until};
 
 use crate::bandwidth::SendWindow;
 use crate::peers::Peers;
-use crate::proposer::{self, PROPOSE_TIMEOUT, Proposer};
+use crate::submission::proposer::{self, PROPOSE_TIMEOUT, Proposer};
 use crate::types::{Command, NodeId};
 use crate::wire::{self, BATCH_MAX_BYTES, SUBMIT_MAX_COMMANDS};
 
