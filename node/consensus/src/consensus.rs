@@ -25,7 +25,7 @@ use crate::list_age::{LeaderContact, QuorumAge};
 use crate::log_store::{AccessLogMark, LogStore, WitnessedHead};
 use crate::peers::Peers;
 use crate::pull::Puller;
-use crate::server::PeerConsensus;
+use crate::replication::server::PeerConsensus;
 use crate::state_machine::Raft;
 use crate::stored_states::StoredStates;
 use crate::submission::forwarding::Forwarder;

@@ -13,8 +13,8 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::time::{Instant, timeout_at};
 
 use crate::applied::Applied;
-use crate::copy_spacing::CROSSINGS;
 use crate::rejection::PeerRejection;
+use crate::replication::copy_spacing::CROSSINGS;
 use crate::state_machine::Raft;
 use crate::submission::proposals::Proposals;
 use crate::types::{Command, Keys, NodeId};

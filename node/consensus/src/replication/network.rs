@@ -20,8 +20,8 @@ use crate::list_age::QuorumAge;
 use crate::log_store::LogStore;
 use crate::peer_answer::{self, ImplausibleAnswer, SentEntries};
 use crate::peers::{CallError, Peers};
-use crate::pipeline::{self, Follower};
 use crate::random::jitter;
+use crate::replication::pipeline::{self, Follower};
 use crate::snapshot::{Snapshot, SnapshotData};
 use crate::types::{NodeId, TypeConfig, Vote};
 use crate::wire::{

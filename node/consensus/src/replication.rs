@@ -1,0 +1,8 @@
+//! Raft's messages between the nodes, and who leads.
+
+pub(crate) mod copy_spacing;
+pub(crate) mod leader;
+pub(crate) mod lost_leader;
+pub(crate) mod network;
+pub(crate) mod pipeline;
+pub(crate) mod server;
