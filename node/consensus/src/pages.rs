@@ -13,8 +13,8 @@ use tonic::Status;
 use crate::applied::Applied;
 use crate::log_store::LogStore;
 use crate::old_roots;
-use crate::rejection::PeerRejection;
 use crate::segment::MissingSegment;
+use crate::validation::rejection::PeerRejection;
 use crate::wire::{self, MAX_ENTRIES, PAGE_FULL_BYTES};
 
 /// How many such streams there are at one time.

@@ -24,11 +24,11 @@ use tonic::{Request, Response, Status, TimeoutExpired};
 use tonic_types::StatusExt as _;
 
 use crate::bandwidth::Unanswered;
-use crate::peer_answer::{ConfirmedEntries, ImplausibleAnswer, SentEntries};
 use crate::random::jitter;
 use crate::route::{Detour, RelayCandidate, RelayCandidates, Route, SharedDetour};
 use crate::types::NodeId;
 use crate::unheard::Unheard;
+use crate::validation::peer_answer::{ConfirmedEntries, ImplausibleAnswer, SentEntries};
 use crate::watched_line::{PING_INTERVAL, PING_TIMEOUT};
 use crate::wire::{AppendResponse, InvalidMessage, MESSAGE_MAX_BYTES, Sender};
 

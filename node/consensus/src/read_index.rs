@@ -3,9 +3,9 @@
 use openraft::ReadPolicy;
 use openraft::errors::{LinearizableReadError, RaftError};
 
-use crate::rejection::PeerRejection;
 use crate::state_machine::Raft;
 use crate::types::NodeId;
+use crate::validation::rejection::PeerRejection;
 
 /// The answer of a node that was asked for this entry.
 pub(crate) enum ReadIndex {

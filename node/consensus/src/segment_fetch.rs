@@ -14,9 +14,9 @@ use tonic_types::StatusExt as _;
 use crate::off_thread::off_thread;
 use crate::peers::{CallError, Peers};
 use crate::random;
-use crate::rejection::SEGMENT_MISSING;
 use crate::segment::Segment;
 use crate::types::NodeId;
+use crate::validation::rejection::SEGMENT_MISSING;
 use crate::wire::{self, InvalidMessage};
 
 /// How long a node may take to answer the call, and for a whole segment.

@@ -16,7 +16,6 @@ use crate::applied::Applied;
 use crate::archiver;
 use crate::boxed::boxed;
 use crate::config::{ConsensusConfig, Timing, Tuning};
-use crate::guard::Guard;
 use crate::list_age::{LeaderContact, QuorumAge};
 use crate::log_store::{Leaves, LogOwner, LogStore, OpenLogError};
 use crate::membership;
@@ -38,6 +37,7 @@ use crate::submission::pending;
 use crate::submission::pool::Pool;
 use crate::submission::proposer::Proposer;
 use crate::texts;
+use crate::validation::guard::Guard;
 
 /// After how many election timeouts without a leader a node asks others for newer commands.
 const QUIET_ELECTIONS: u32 = 2;

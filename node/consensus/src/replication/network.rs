@@ -18,12 +18,12 @@ use tonic::metadata::MetadataValue;
 use crate::bandwidth::SendWindow;
 use crate::list_age::QuorumAge;
 use crate::log_store::LogStore;
-use crate::peer_answer::{self, ImplausibleAnswer, SentEntries};
 use crate::peers::{CallError, Peers};
 use crate::random::jitter;
 use crate::replication::pipeline::{self, Follower};
 use crate::snapshot::{Snapshot, SnapshotData};
 use crate::types::{NodeId, TypeConfig, Vote};
+use crate::validation::peer_answer::{self, ImplausibleAnswer, SentEntries};
 use crate::wire::{
     self, AppendRequest, AppendResponse, InvalidMessage, SnapshotAnswer, SnapshotOffer, TransferRequest,
     TransferResponse, VoteRequest, VoteResponse,

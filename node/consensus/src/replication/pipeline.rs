@@ -14,8 +14,8 @@ use openraft::raft::{AppendError, AppendResult};
 use tokio::time::Instant;
 
 use crate::bandwidth::SendWindow;
-use crate::peer_answer::SentEntries;
 use crate::types::{Command, LogId, TypeConfig};
+use crate::validation::peer_answer::SentEntries;
 use crate::wire::{AppendRequest, AppendResponse};
 
 /// The shortest time between two messages. A near follower answers sooner. Then each message has all commands that arrived meanwhile, and

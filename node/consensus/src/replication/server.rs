@@ -16,18 +16,18 @@ use tonic::metadata::MetadataValue;
 use tonic::{Request, Response, Status};
 
 use crate::applied::Applied;
-use crate::guard::{Guard, commands_of};
 use crate::list_age::LeaderContact;
 use crate::pages::{self, Pages};
 use crate::pull::{Pulled, Puller};
 use crate::read_index::{self, ReadIndex};
-use crate::rejection::PeerRejection;
 use crate::sender::KnownSender;
 use crate::snapshot::Snapshot;
 use crate::state_machine::Raft;
 use crate::submission::pool::Pool;
 use crate::submission::proposer::{self, Proposer};
 use crate::types::{Keys, Membership, TypeConfig, Vote};
+use crate::validation::guard::{Guard, commands_of};
+use crate::validation::rejection::PeerRejection;
 use crate::verify;
 use crate::wire::{
     self, AppendRequest, AppendResponse, BATCH_MAX_BYTES, MESSAGE_MAX_BYTES, SnapshotAnswer, SnapshotOffer,

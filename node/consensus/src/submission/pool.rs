@@ -17,9 +17,9 @@ use tokio::time::Instant;
 
 use crate::applied::Applied;
 use crate::random::{self, jitter};
-use crate::rejection::PeerRejection;
 use crate::replication::copy_spacing::{CROSSINGS, CopySpacing};
 use crate::types::{Command, Outcome};
+use crate::validation::rejection::PeerRejection;
 use crate::verify;
 use crate::wire::{self, ANNOUNCE_MAX_COMMANDS, AppendRequest, BATCH_MAX_BYTES};
 

@@ -13,11 +13,11 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::time::{Instant, timeout_at};
 
 use crate::applied::Applied;
-use crate::rejection::PeerRejection;
 use crate::replication::copy_spacing::CROSSINGS;
 use crate::state_machine::Raft;
 use crate::submission::proposals::Proposals;
 use crate::types::{Command, Keys, NodeId};
+use crate::validation::rejection::PeerRejection;
 use crate::verify;
 
 /// How many commands this node proposes at one time for each member, so that none can use up the others' places.

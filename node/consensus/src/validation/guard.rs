@@ -15,10 +15,10 @@ use openraft::EntryPayload;
 use crate::applied::Applied;
 use crate::log_store::LogStore;
 use crate::membership;
-use crate::peer_answer::TERM_MAX_STEP;
-use crate::rejection::PeerRejection;
 use crate::sender::KnownSender;
 use crate::types::{Command, Entry, Keys, LogId, Membership, NodeId, Vote};
+use crate::validation::peer_answer::TERM_MAX_STEP;
+use crate::validation::rejection::PeerRejection;
 use crate::verify;
 use crate::wire::{AppendRequest, Sender, SnapshotOffer, TransferRequest, VoteRequest};
 
