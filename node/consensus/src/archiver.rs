@@ -9,8 +9,8 @@ use comity_core::values::canonical::Hex32;
 use crate::applied::Applied;
 use crate::consensus::Inner;
 use crate::log_store::LogStore;
-use crate::peers::Peers;
 use crate::segment_fetch::Sources;
+use crate::transport::peers::Peers;
 
 const INTERVAL: Duration = Duration::from_secs(3_600);
 /// The pause after a round that left something undone doubles up to this.

@@ -23,13 +23,13 @@ use crate::boxed::boxed;
 use crate::config::{Timing, Tuning};
 use crate::list_age::{LeaderContact, QuorumAge};
 use crate::log_store::{AccessLogMark, LogStore, WitnessedHead};
-use crate::peers::Peers;
 use crate::pull::Puller;
 use crate::replication::server::PeerConsensus;
 use crate::state_machine::Raft;
 use crate::stored_states::StoredStates;
 use crate::submission::forwarding::Forwarder;
 use crate::submission::pool::Pool;
+use crate::transport::peers::Peers;
 
 /// This node's part in the replicated list. Cheap to clone.
 ///
@@ -195,7 +195,7 @@ impl Consensus {
     #[boxed]
     pub async fn envelopes(&self, first: u64, limit: usize) -> io::Result<Vec<Vec<u8>>> {
         let Some(part) = &self.part else { return Ok(Vec::new()) };
-        let found = part.log.commands(first, limit, crate::wire::MESSAGE_MAX_BYTES).await?;
+        let found = part.log.commands(first, limit, crate::transport::wire::MESSAGE_MAX_BYTES).await?;
         Ok(found.into_iter().map(|submission| submission.envelope).collect())
     }
 

@@ -14,8 +14,8 @@ use crate::applied::Applied;
 use crate::log_store::LogStore;
 use crate::old_roots;
 use crate::segment::MissingSegment;
+use crate::transport::wire::{self, MAX_ENTRIES, PAGE_FULL_BYTES};
 use crate::validation::rejection::PeerRejection;
-use crate::wire::{self, MAX_ENTRIES, PAGE_FULL_BYTES};
 
 /// How many such streams there are at one time.
 pub(crate) const MAX_STREAMS: usize = 64;

@@ -18,14 +18,14 @@ use tokio::task::JoinHandle;
 use crate::applied::Applied;
 use crate::id_index::{BATCH_MAX_IDS, IdIndex};
 use crate::log_store::LogStore;
-use crate::peers::{CallError, Peers};
 use crate::random;
-use crate::sender::KnownSender;
 use crate::snapshot::SnapshotData;
 use crate::staged::Staged;
+use crate::transport::peers::{CallError, Peers};
+use crate::transport::sender::KnownSender;
+use crate::transport::wire::{self, InvalidMessage, PAGE_TIMEOUT};
 use crate::types::{Command, Keys, NodeId};
 use crate::verify;
-use crate::wire::{self, InvalidMessage, PAGE_TIMEOUT};
 
 /// How long the sender of a snapshot waits for an answer about the progress.
 const WAIT: Duration = Duration::from_secs(10);

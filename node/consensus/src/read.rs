@@ -7,12 +7,12 @@ use comity_proto::v1;
 use crate::boxed::boxed;
 use crate::consensus::{Consensus, Inner};
 use crate::list_age::milliseconds;
-use crate::peers::CallError;
 use crate::random::jitter;
 use crate::read_index::{self, ReadIndex};
+use crate::transport::peers::CallError;
+use crate::transport::wire;
 use crate::types::NodeId;
 use crate::unheard::Unheard;
-use crate::wire;
 
 /// How long the leader may take for one answer.
 const CALL_TIMEOUT: Duration = Duration::from_secs(3);

@@ -12,12 +12,12 @@ use comity_proto::v1;
 use tonic_types::StatusExt as _;
 
 use crate::off_thread::off_thread;
-use crate::peers::{CallError, Peers};
 use crate::random;
 use crate::segment::Segment;
+use crate::transport::peers::{CallError, Peers};
+use crate::transport::wire::{self, InvalidMessage};
 use crate::types::NodeId;
 use crate::validation::rejection::SEGMENT_MISSING;
-use crate::wire::{self, InvalidMessage};
 
 /// How long a node may take to answer the call, and for a whole segment.
 const CALL_TIMEOUT: Duration = Duration::from_secs(15);

@@ -14,12 +14,12 @@ use crate::config::{Timing, Tuning};
 use crate::consensus::Consensus;
 use crate::consensus::opening::{NodeIdentity, OpenError};
 use crate::log_store::{LogOwner, LogStore};
-use crate::peers::Dial;
 use crate::stored_states::StoredStates;
+use crate::transport::peers::Dial;
 use crate::{random, votes_given};
 
 pub use crate::log_store::{DiskFaults, SimulatedDisk};
-pub use crate::peers::Dialler;
+pub use crate::transport::peers::Dialler;
 pub use crate::votes_given::broken_promise;
 
 /// Makes all random numbers of this thread follow from a seed, and forgets the votes of the last simulation; `None` makes them random again.

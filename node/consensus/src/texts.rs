@@ -14,11 +14,11 @@ use comity_core::values::canonical::Hex32;
 use comity_proto::v1;
 use futures::StreamExt as _;
 
-use crate::bandwidth::time_to_carry;
 use crate::consensus::Inner;
-use crate::peers::CallError;
+use crate::transport::bandwidth::time_to_carry;
+use crate::transport::peers::CallError;
+use crate::transport::wire;
 use crate::types::NodeId;
-use crate::wire;
 
 /// How long a node may take to answer. On the slowest line, all other texts that were asked for may come first.
 const TIMEOUT: Duration = time_to_carry(CONCURRENT_TEXTS * PublicPart::MAX_BYTES);

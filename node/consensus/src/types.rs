@@ -11,7 +11,7 @@ use comity_core::values::canonical::Hex32;
 use openraft::BasicNode;
 use openraft::impls::leader_id_adv::LeaderId;
 
-use crate::bandwidth::time_to_carry;
+use crate::transport::bandwidth::time_to_carry;
 
 openraft::declare_raft_types!(
     /// The configuration of Raft. Several leaders may follow each other in a term, so that two candidates do not block each other. A node

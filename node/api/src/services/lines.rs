@@ -4,7 +4,7 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 
 use comity_app::AppError;
-use comity_consensus::relayed;
+use comity_consensus::transport::relayed;
 use comity_core::{Cause, FieldProblem, MemberId};
 use comity_identity::verifier::server_of;
 use comity_identity::{ConnectorLimits, Expectation, MemberConnector, Peer, Proxy, SharedCredentials, SharedTrust};

@@ -21,7 +21,6 @@ use crate::log_store::{Leaves, LogOwner, LogStore, OpenLogError};
 use crate::membership;
 use crate::membership_steps;
 use crate::pages;
-use crate::peers::{Dial, Peers};
 use crate::pull::Puller;
 use crate::replay::ReplayError;
 use crate::replication::lost_leader;
@@ -37,6 +36,7 @@ use crate::submission::pending;
 use crate::submission::pool::Pool;
 use crate::submission::proposer::Proposer;
 use crate::texts;
+use crate::transport::peers::{Dial, Peers};
 use crate::validation::guard::Guard;
 
 /// After how many election timeouts without a leader a node asks others for newer commands.

@@ -8,7 +8,7 @@ use openraft::Instant as _;
 use openraft::async_runtime::WatchReceiver as _;
 
 use super::Consensus;
-use crate::route::Detour;
+use crate::transport::route::Detour;
 
 /// The status of this node in consensus.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

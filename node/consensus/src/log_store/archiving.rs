@@ -69,7 +69,7 @@ impl LogStore {
         // In pages, because the commands come with their texts.
         loop {
             let (next, rest) = (first + envelopes.len() as u64, SEGMENT_COMMANDS as usize - envelopes.len());
-            match self.commands(next, rest, crate::wire::BATCH_MAX_BYTES).await {
+            match self.commands(next, rest, crate::transport::wire::BATCH_MAX_BYTES).await {
                 Ok(page) if !page.is_empty() => envelopes.extend(page.into_iter().map(|command| command.envelope)),
                 Err(error) if error.kind() != io::ErrorKind::InvalidData => return Err(error),
                 _ => return off_thread(move || Segment::checked(envelopes, root)).await,

@@ -14,8 +14,8 @@ use sqlx::sqlite::{SqliteConnection, SqlitePool};
 use super::archive_rows;
 use super::leaves::Leaves;
 use super::rows::{broken, column, digest_of, failed, from_sql, log_id, text_of, to_sql};
+use crate::transport::wire;
 use crate::types::{Command, LogId, RaftLeaderId, StoredMembership};
-use crate::wire;
 
 /// The purged part of the log, and its results.
 #[derive(Debug, Clone, PartialEq)]

@@ -13,8 +13,8 @@ use sqlx::sqlite::{SqliteConnection, SqlitePool, SqliteRow};
 use sqlx::{AssertSqlSafe, Row as _};
 
 use super::recent::entry_bytes;
+use crate::transport::wire;
 use crate::types::{Command, Entry, LogId, RaftLeaderId, Vote};
-use crate::wire;
 
 const BLANK: i64 = 0;
 const COMMAND: i64 = 1;

@@ -12,8 +12,8 @@ use tokio::sync::mpsc::error::TrySendError;
 use super::state::lock;
 use super::writer::Write;
 use super::{LogStore, gone};
+use crate::transport::wire::{BATCH_MAX_BYTES, MAX_ENTRIES};
 use crate::types::{Entry, LogId, TypeConfig, Vote};
-use crate::wire::{BATCH_MAX_BYTES, MAX_ENTRIES};
 
 fn bounds(range: impl RangeBounds<u64>) -> (u64, u64) {
     let start = match range.start_bound() {

@@ -16,8 +16,8 @@ use openraft::async_runtime::WatchReceiver as _;
 
 use crate::consensus::Inner;
 use crate::random::jitter;
+use crate::transport::wire::TransferRequest;
 use crate::types::{NodeId, Vote};
-use crate::wire::TransferRequest;
 
 /// How often the last heartbeat is checked.
 const TICK: Duration = Duration::from_millis(100);

@@ -15,19 +15,19 @@ use openraft::raft::{AppendResult, SnapshotResponse};
 use openraft::{BasicNode, OptionalSend, RPCTypes, RaftNetworkFactory};
 use tonic::metadata::MetadataValue;
 
-use crate::bandwidth::SendWindow;
 use crate::list_age::QuorumAge;
 use crate::log_store::LogStore;
-use crate::peers::{CallError, Peers};
 use crate::random::jitter;
 use crate::replication::pipeline::{self, Follower};
 use crate::snapshot::{Snapshot, SnapshotData};
-use crate::types::{NodeId, TypeConfig, Vote};
-use crate::validation::peer_answer::{self, ImplausibleAnswer, SentEntries};
-use crate::wire::{
+use crate::transport::bandwidth::SendWindow;
+use crate::transport::peers::{CallError, Peers};
+use crate::transport::wire::{
     self, AppendRequest, AppendResponse, InvalidMessage, SnapshotAnswer, SnapshotOffer, TransferRequest,
     TransferResponse, VoteRequest, VoteResponse,
 };
+use crate::types::{NodeId, TypeConfig, Vote};
+use crate::validation::peer_answer::{self, ImplausibleAnswer, SentEntries};
 
 /// How long a message with entries may take. The time for a heartbeat would be too short for a large batch and a busy disk, and the batch
 /// would be sent again.

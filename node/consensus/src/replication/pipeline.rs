@@ -13,10 +13,10 @@ use openraft::network::RPCOption;
 use openraft::raft::{AppendError, AppendResult};
 use tokio::time::Instant;
 
-use crate::bandwidth::SendWindow;
+use crate::transport::bandwidth::SendWindow;
+use crate::transport::wire::{AppendRequest, AppendResponse};
 use crate::types::{Command, LogId, TypeConfig};
 use crate::validation::peer_answer::SentEntries;
-use crate::wire::{AppendRequest, AppendResponse};
 
 /// The shortest time between two messages. A near follower answers sooner. Then each message has all commands that arrived meanwhile, and
 /// the follower syncs its disk once for them.

@@ -20,18 +20,18 @@ use crate::list_age::LeaderContact;
 use crate::pages::{self, Pages};
 use crate::pull::{Pulled, Puller};
 use crate::read_index::{self, ReadIndex};
-use crate::sender::KnownSender;
 use crate::snapshot::Snapshot;
 use crate::state_machine::Raft;
 use crate::submission::pool::Pool;
 use crate::submission::proposer::{self, Proposer};
+use crate::transport::sender::KnownSender;
+use crate::transport::wire::{
+    self, AppendRequest, AppendResponse, BATCH_MAX_BYTES, MESSAGE_MAX_BYTES, SnapshotAnswer, SnapshotOffer,
+};
 use crate::types::{Keys, Membership, TypeConfig, Vote};
 use crate::validation::guard::{Guard, commands_of};
 use crate::validation::rejection::PeerRejection;
 use crate::verify;
-use crate::wire::{
-    self, AppendRequest, AppendResponse, BATCH_MAX_BYTES, MESSAGE_MAX_BYTES, SnapshotAnswer, SnapshotOffer,
-};
 
 /// The service for the peer port. The sender is the [`Peer`] in the extensions of the request.
 #[derive(Clone)]

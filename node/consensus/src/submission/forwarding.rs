@@ -13,11 +13,11 @@ use futures::stream::{FuturesUnordered, StreamExt as _};
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Instant, sleep_until};
 
-use crate::bandwidth::SendWindow;
-use crate::peers::Peers;
 use crate::submission::proposer::{self, PROPOSE_TIMEOUT, Proposer};
+use crate::transport::bandwidth::SendWindow;
+use crate::transport::peers::Peers;
+use crate::transport::wire::{self, BATCH_MAX_BYTES, SUBMIT_MAX_COMMANDS};
 use crate::types::{Command, NodeId};
-use crate::wire::{self, BATCH_MAX_BYTES, SUBMIT_MAX_COMMANDS};
 
 /// A call to the leader may take a little longer than the leader has for it.
 const CALL_TIMEOUT: Duration = PROPOSE_TIMEOUT.saturating_add(Duration::from_millis(500));

@@ -22,7 +22,7 @@ impl Leaders for Distant {
         Box::pin(async move {
             match leader {
                 LOST => std::future::pending().await,
-                SLOW => tokio::time::sleep(crate::bandwidth::time_to_carry(500 * marks.len())).await,
+                SLOW => tokio::time::sleep(crate::transport::bandwidth::time_to_carry(500 * marks.len())).await,
                 _ => {}
             }
             tokio::time::sleep(Duration::from_millis(600)).await;

@@ -13,8 +13,8 @@ use tokio::time::Instant;
 use crate::consensus::{Consensus, Inner};
 use crate::submission::forwarding::Priority;
 use crate::submission::pool::{PendingCommand, RESUBMIT_MAX_COMMANDS};
+use crate::transport::wire::{self, ANNOUNCE_MAX_COMMANDS, BATCH_MAX_BYTES};
 use crate::types::Command;
-use crate::wire::{self, ANNOUNCE_MAX_COMMANDS, BATCH_MAX_BYTES};
 
 /// How often the pool is checked.
 const TICK: Duration = Duration::from_millis(50);

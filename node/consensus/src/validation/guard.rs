@@ -15,12 +15,12 @@ use openraft::EntryPayload;
 use crate::applied::Applied;
 use crate::log_store::LogStore;
 use crate::membership;
-use crate::sender::KnownSender;
+use crate::transport::sender::KnownSender;
+use crate::transport::wire::{AppendRequest, Sender, SnapshotOffer, TransferRequest, VoteRequest};
 use crate::types::{Command, Entry, Keys, LogId, Membership, NodeId, Vote};
 use crate::validation::peer_answer::TERM_MAX_STEP;
 use crate::validation::rejection::PeerRejection;
 use crate::verify;
-use crate::wire::{AppendRequest, Sender, SnapshotOffer, TransferRequest, VoteRequest};
 
 /// The commands in a message.
 pub(crate) fn commands_of(request: &AppendRequest) -> impl Iterator<Item = &Command> {
@@ -204,8 +204,11 @@ impl Guard {
         let wanted: BTreeSet<Hex32> = wanted.iter().map(|(_, command)| command.leaf_hash()).collect();
         let (mut found, mut next) = (BTreeSet::new(), self.applied.position().borrow().applied);
         while next < end {
-            let entries =
-                self.log.entries(next, end, crate::wire::BATCH_MAX_BYTES).await.map_err(PeerRejection::Log)?;
+            let entries = self
+                .log
+                .entries(next, end, crate::transport::wire::BATCH_MAX_BYTES)
+                .await
+                .map_err(PeerRejection::Log)?;
             let Some(last) = entries.last() else { break };
             next = last.log_id.index + 1;
             found.extend(entries.iter().filter_map(|entry| match &entry.payload {
@@ -262,7 +265,11 @@ impl Guard {
         let Some(mut next) = next else { return Ok(()) };
         let mut sent = request.entries.iter().peekable();
         while next < end {
-            let held = self.log.entries(next, end, crate::wire::BATCH_MAX_BYTES).await.map_err(PeerRejection::Log)?;
+            let held = self
+                .log
+                .entries(next, end, crate::transport::wire::BATCH_MAX_BYTES)
+                .await
+                .map_err(PeerRejection::Log)?;
             let Some(first) = held.first().map(|entry| entry.log_id.index) else { return Ok(()) };
             // Purged entries were committed and do not change.
             while sent.next_if(|entry| entry.log_id.index < first).is_some() {}

@@ -1,7 +1,7 @@
 //! Checks a peer's answer before openraft gets it: some answers would stop this node.
 
+use crate::transport::wire::{AppendRequest, AppendResponse};
 use crate::types::{LogId, Vote};
-use crate::wire::{AppendRequest, AppendResponse};
 
 /// How much higher than the known term a term may be. Elections raise it by one. A node that lies could otherwise use up all terms and
 /// prevent further elections.

@@ -10,8 +10,8 @@ use tonic_types::{ErrorDetails, StatusExt as _};
 
 use crate::pull::PullError;
 use crate::segment::MissingSegment;
+use crate::transport::wire::InvalidMessage;
 use crate::types::NodeId;
-use crate::wire::InvalidMessage;
 
 /// The reason of [`PeerRejection::Busy`].
 pub(crate) const BUSY: &str = "BUSY";

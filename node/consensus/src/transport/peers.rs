@@ -23,14 +23,14 @@ use tonic::transport::{Channel, Endpoint};
 use tonic::{Request, Response, Status, TimeoutExpired};
 use tonic_types::StatusExt as _;
 
-use crate::bandwidth::Unanswered;
 use crate::random::jitter;
-use crate::route::{Detour, RelayCandidate, RelayCandidates, Route, SharedDetour};
+use crate::transport::bandwidth::Unanswered;
+use crate::transport::route::{Detour, RelayCandidate, RelayCandidates, Route, SharedDetour};
+use crate::transport::watched_line::{PING_INTERVAL, PING_TIMEOUT};
+use crate::transport::wire::{AppendResponse, InvalidMessage, MESSAGE_MAX_BYTES, Sender};
 use crate::types::NodeId;
 use crate::unheard::Unheard;
 use crate::validation::peer_answer::{ConfirmedEntries, ImplausibleAnswer, SentEntries};
-use crate::watched_line::{PING_INTERVAL, PING_TIMEOUT};
-use crate::wire::{AppendResponse, InvalidMessage, MESSAGE_MAX_BYTES, Sender};
 
 /// How long to wait before trying to reach a node again, in milliseconds. [`jitter`] shortens each wait.
 const BACKOFF_MIN_MS: u64 = 50;

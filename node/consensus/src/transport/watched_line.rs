@@ -12,7 +12,7 @@ use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::time::{Instant, Sleep};
 
-use crate::bandwidth::time_to_carry;
+use crate::transport::bandwidth::time_to_carry;
 
 /// After this time without an answer, HTTP/2 sends a ping.
 pub(crate) const PING_INTERVAL: Duration = Duration::from_secs(5);
