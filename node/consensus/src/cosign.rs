@@ -30,7 +30,7 @@ use self::newest::NewestRoots;
 use self::signed::Recorded;
 use crate::boxed::boxed;
 use crate::digest::DigestKind;
-use crate::on_disk::ensure_on_disk;
+use crate::log_store::on_disk::ensure_on_disk;
 
 /// The checkpoints of both logs at one position.
 #[derive(Debug, Clone, PartialEq)]

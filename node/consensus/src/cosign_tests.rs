@@ -2,7 +2,7 @@ use comity_core::testing::Federation;
 
 use super::*;
 use crate::digest::Digest;
-use crate::on_disk::testing::{Unsynced, log_bytes};
+use crate::log_store::on_disk::testing::{Unsynced, log_bytes};
 
 fn at() -> Timestamp {
     "2026-11-23T09:00:00Z".parse().unwrap()

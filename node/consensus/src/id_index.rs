@@ -15,7 +15,7 @@ use tokio::sync::Mutex;
 
 use crate::id_file::{Damaged, IdFile};
 use crate::log_store::LogStore;
-use crate::own_commands;
+use crate::log_store::own_commands;
 
 /// How many ids are collected in memory before they are written. Ids are random, so each transaction writes most pages of the file.
 pub(crate) const BATCH_MAX_IDS: u64 = 64 * SEGMENT_COMMANDS;

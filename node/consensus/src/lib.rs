@@ -22,8 +22,6 @@ mod membership;
 mod membership_steps;
 mod off_thread;
 mod old_roots;
-mod on_disk;
-mod own_commands;
 mod packed_file;
 mod pages;
 mod pull;

@@ -17,7 +17,9 @@ mod leaves;
 mod mark;
 #[cfg(feature = "simulation")]
 mod memory;
+pub(crate) mod on_disk;
 mod open;
+pub(crate) mod own_commands;
 mod owner;
 mod reader;
 mod recent;

@@ -5,8 +5,8 @@ use std::io;
 use comity_core::list::{Checked, ListState, Refusal, SEGMENT_COMMANDS};
 
 use crate::log_store::LogStore;
+use crate::log_store::own_commands;
 use crate::off_thread::off_thread;
-use crate::own_commands;
 use crate::segment::{MissingSegment, archive_path};
 use crate::stored_states::StoredStates;
 

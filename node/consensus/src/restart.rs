@@ -7,8 +7,8 @@ use comity_core::members::genesis::Genesis;
 use comity_core::signatures::merkle;
 
 use crate::log_store::LogStore;
+use crate::log_store::own_commands;
 use crate::off_thread::off_thread;
-use crate::own_commands;
 use crate::replay::{self, ReplayError};
 use crate::stored_states::StoredStates;
 

@@ -16,7 +16,7 @@ use super::commands::{self, Purged};
 use super::mark::{self, AccessLogMark, WitnessedHead};
 use super::owner::LogOwner;
 use super::rows;
-use crate::on_disk::ensure_on_disk;
+use crate::log_store::on_disk::ensure_on_disk;
 use crate::types::{LogId, Vote};
 
 /// The schema version of this software.

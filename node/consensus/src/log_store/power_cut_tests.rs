@@ -3,7 +3,7 @@ use openraft::storage::{RaftLogStorage as _, RaftLogStorageExt as _};
 
 use super::tests::{blank, id, open, owner};
 use super::*;
-use crate::on_disk::testing::{Unsynced, log_bytes};
+use crate::log_store::on_disk::testing::{Unsynced, log_bytes};
 use crate::types::Vote;
 use comity_core::testing::Federation;
 
