@@ -18,15 +18,15 @@ use comity_core::{KnownSync, MemberId};
 use tokio::sync::{Semaphore, watch};
 use tonic::transport::Channel;
 
-use crate::applied::{Applied, Position};
 use crate::boxed::boxed;
 use crate::config::{Timing, Tuning};
 use crate::list_age::{LeaderContact, QuorumAge};
 use crate::log_store::{AccessLogMark, LogStore, WitnessedHead};
 use crate::pull::Puller;
 use crate::replication::server::PeerConsensus;
-use crate::state_machine::Raft;
-use crate::stored_states::StoredStates;
+use crate::state::applied::{Applied, Position};
+use crate::state::state_machine::Raft;
+use crate::state::stored_states::StoredStates;
 use crate::submission::forwarding::Forwarder;
 use crate::submission::pool::Pool;
 use crate::transport::peers::Peers;

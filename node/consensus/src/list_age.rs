@@ -7,7 +7,7 @@ use openraft::Instant as _;
 use openraft::async_runtime::WatchReceiver as _;
 use tokio::time::Instant;
 
-use crate::state_machine::Raft;
+use crate::state::state_machine::Raft;
 
 /// When a leader last sent a message, and how old the applied list is according to it.
 #[derive(Debug, Clone, Default)]

@@ -10,10 +10,10 @@ use tokio::sync::OwnedSemaphorePermit;
 use tokio::time::Instant;
 use tonic::Status;
 
-use crate::applied::Applied;
 use crate::log_store::LogStore;
-use crate::old_roots;
 use crate::segment::MissingSegment;
+use crate::state::applied::Applied;
+use crate::state::old_roots;
 use crate::transport::wire::{self, MAX_ENTRIES, PAGE_FULL_BYTES};
 use crate::validation::rejection::PeerRejection;
 

@@ -15,17 +15,17 @@ use comity_proto::v1;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
 
-use crate::applied::Applied;
-use crate::id_index::{BATCH_MAX_IDS, IdIndex};
 use crate::log_store::LogStore;
 use crate::random;
 use crate::snapshot::SnapshotData;
 use crate::staged::Staged;
+use crate::state::applied::Applied;
+use crate::state::id_index::{BATCH_MAX_IDS, IdIndex};
+use crate::state::verify;
 use crate::transport::peers::{CallError, Peers};
 use crate::transport::sender::KnownSender;
 use crate::transport::wire::{self, InvalidMessage, PAGE_TIMEOUT};
 use crate::types::{Command, Keys, NodeId};
-use crate::verify;
 
 /// How long the sender of a snapshot waits for an answer about the progress.
 const WAIT: Duration = Duration::from_secs(10);

@@ -3,7 +3,7 @@
 use openraft::ReadPolicy;
 use openraft::errors::{LinearizableReadError, RaftError};
 
-use crate::state_machine::Raft;
+use crate::state::state_machine::Raft;
 use crate::types::NodeId;
 use crate::validation::rejection::PeerRejection;
 

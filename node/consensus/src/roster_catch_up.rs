@@ -14,9 +14,9 @@ use openraft::async_runtime::WatchReceiver as _;
 
 use crate::consensus::Inner;
 use crate::pull::PullError;
+use crate::state::verify;
 use crate::transport::wire::{self, InvalidMessage, PAGE_TIMEOUT};
 use crate::types::{Keys, NodeId};
-use crate::verify;
 
 /// How long a node may take to begin its answer.
 const CALL_TIMEOUT: Duration = Duration::from_secs(5);

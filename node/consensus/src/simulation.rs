@@ -14,7 +14,7 @@ use crate::config::{Timing, Tuning};
 use crate::consensus::Consensus;
 use crate::consensus::opening::{NodeIdentity, OpenError};
 use crate::log_store::{LogOwner, LogStore};
-use crate::stored_states::StoredStates;
+use crate::state::stored_states::StoredStates;
 use crate::transport::peers::Dial;
 use crate::{random, votes_given};
 

@@ -7,7 +7,7 @@ use comity_core::values::canonical::Hex32;
 
 use super::Consensus;
 use crate::boxed::boxed;
-use crate::old_roots;
+use crate::state::old_roots;
 
 /// How much of the command log this node has.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]

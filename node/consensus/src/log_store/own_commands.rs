@@ -7,7 +7,7 @@ use comity_core::values::canonical::Hex32;
 
 use crate::log_store::LogStore;
 use crate::off_thread::off_thread;
-use crate::verify::PROCESSORS;
+use crate::state::verify::PROCESSORS;
 
 /// How much is read at a time. A segment of attestations fits, so that its archive is unpacked once.
 const READ_MAX_BYTES: usize = 8 * 1024 * 1024;

@@ -6,9 +6,9 @@ use openraft::storage::{RaftLogStorage as _, RaftLogStorageExt as _, RaftSnapsho
 
 use super::tests::{blank, id, machine, open, owner, submission, table};
 use super::*;
-use crate::restart;
-use crate::state_machine::StateMachine;
-use crate::stored_states::StoredStates;
+use crate::state::restart;
+use crate::state::state_machine::StateMachine;
+use crate::state::stored_states::StoredStates;
 use crate::types::{Payload, Vote};
 
 async fn apply(machine: &mut StateMachine, entries: &[Entry]) {

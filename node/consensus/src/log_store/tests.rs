@@ -6,8 +6,8 @@ use openraft::storage::RaftLogStorageExt as _;
 use openraft::testing::log::{StoreBuilder, Suite};
 
 use super::*;
-use crate::applied::Applied;
-use crate::state_machine::StateMachine;
+use crate::state::applied::Applied;
+use crate::state::state_machine::StateMachine;
 use crate::submission::pool::Pool;
 use crate::types::{Command, Payload, RaftLeaderId, TypeConfig, Vote};
 use openraft::storage::{RaftLogReader as _, RaftLogStorage as _};

@@ -15,13 +15,14 @@ use tokio::time::Instant;
 use tonic::metadata::MetadataValue;
 use tonic::{Request, Response, Status};
 
-use crate::applied::Applied;
 use crate::list_age::LeaderContact;
 use crate::pages::{self, Pages};
 use crate::pull::{Pulled, Puller};
 use crate::read_index::{self, ReadIndex};
 use crate::snapshot::Snapshot;
-use crate::state_machine::Raft;
+use crate::state::applied::Applied;
+use crate::state::state_machine::Raft;
+use crate::state::verify;
 use crate::submission::pool::Pool;
 use crate::submission::proposer::{self, Proposer};
 use crate::transport::sender::KnownSender;
@@ -31,7 +32,6 @@ use crate::transport::wire::{
 use crate::types::{Keys, Membership, TypeConfig, Vote};
 use crate::validation::guard::{Guard, commands_of};
 use crate::validation::rejection::PeerRejection;
-use crate::verify;
 
 /// The service for the peer port. The sender is the [`Peer`] in the extensions of the request.
 #[derive(Clone)]

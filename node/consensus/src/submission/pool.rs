@@ -15,13 +15,13 @@ use comity_proto::v1;
 use openraft::EntryPayload;
 use tokio::time::Instant;
 
-use crate::applied::Applied;
 use crate::random::{self, jitter};
 use crate::replication::copy_spacing::{CROSSINGS, CopySpacing};
+use crate::state::applied::Applied;
+use crate::state::verify;
 use crate::transport::wire::{self, ANNOUNCE_MAX_COMMANDS, AppendRequest, BATCH_MAX_BYTES};
 use crate::types::{Command, Outcome};
 use crate::validation::rejection::PeerRejection;
-use crate::verify;
 
 /// The places that are reserved for each other member's node.
 const MAX_OF_MEMBER: usize = 64;

@@ -12,13 +12,13 @@ use openraft::raft::WriteOption;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::time::{Instant, timeout_at};
 
-use crate::applied::Applied;
 use crate::replication::copy_spacing::CROSSINGS;
-use crate::state_machine::Raft;
+use crate::state::applied::Applied;
+use crate::state::state_machine::Raft;
+use crate::state::verify;
 use crate::submission::proposals::Proposals;
 use crate::types::{Command, Keys, NodeId};
 use crate::validation::rejection::PeerRejection;
-use crate::verify;
 
 /// How many commands this node proposes at one time for each member, so that none can use up the others' places.
 const MAX_OF_MEMBER: usize = 2_048;

@@ -5,16 +5,16 @@ use std::time::Duration;
 use comity_core::list::{Accepted, Refusal, Submission};
 use tokio::time::Instant;
 
-use crate::applied::Waiting;
 use crate::boxed::boxed;
 use crate::consensus::{Consensus, Inner};
 use crate::random::jitter;
 use crate::read::Observes;
+use crate::state::applied::Waiting;
+use crate::state::verify;
 use crate::submission::forwarding::{Attempt, Priority};
 use crate::submission::pool::{Origin, is_urgent};
 use crate::types::Command;
 use crate::unheard::Unheard;
-use crate::verify;
 
 /// How long submitting may take in all, beyond the time that the slowest line needs for the text.
 pub const SUBMIT_TIMEOUT: Duration = Duration::from_secs(15);

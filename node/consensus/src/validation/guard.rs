@@ -12,15 +12,15 @@ use comity_core::{MemberId, Role};
 use comity_identity::Peer;
 use openraft::EntryPayload;
 
-use crate::applied::Applied;
 use crate::log_store::LogStore;
 use crate::membership;
+use crate::state::applied::Applied;
+use crate::state::verify;
 use crate::transport::sender::KnownSender;
 use crate::transport::wire::{AppendRequest, Sender, SnapshotOffer, TransferRequest, VoteRequest};
 use crate::types::{Command, Entry, Keys, LogId, Membership, NodeId, Vote};
 use crate::validation::peer_answer::TERM_MAX_STEP;
 use crate::validation::rejection::PeerRejection;
-use crate::verify;
 
 /// The commands in a message.
 pub(crate) fn commands_of(request: &AppendRequest) -> impl Iterator<Item = &Command> {

@@ -9,15 +9,15 @@ use futures::{Stream, StreamExt as _};
 use openraft::storage::{ApplyResponder, EntryResponder, RaftStateMachine};
 use openraft::{EntryPayload, OptionalSend};
 
-use crate::annulled::Annulled;
-use crate::applied::Applied;
 use crate::log_store::{LogStore, Purged};
 use crate::snapshot::{Snapshot, SnapshotBuilder, SnapshotData};
 use crate::staged::{Staged, erased_texts};
-use crate::stored_states::StoredStates;
+use crate::state::annulled::Annulled;
+use crate::state::applied::Applied;
+use crate::state::stored_states::StoredStates;
+use crate::state::verify;
 use crate::submission::pool::Pool;
 use crate::types::{Command, Keys, LogId, Outcome, SnapshotMeta, StoredMembership, TypeConfig};
-use crate::verify;
 
 /// Raft with this state machine.
 pub(crate) type Raft = openraft::Raft<TypeConfig, StateMachine>;

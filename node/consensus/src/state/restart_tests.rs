@@ -8,10 +8,10 @@ use comity_core::values::canonical::Hex32;
 use openraft::storage::RaftStateMachine as _;
 
 use super::*;
-use crate::applied::Applied;
 use crate::log_store::{LogOwner, Purged};
 use crate::packed_file;
-use crate::state_machine::StateMachine;
+use crate::state::applied::Applied;
+use crate::state::state_machine::StateMachine;
 use crate::submission::pool::Pool;
 use crate::types::{Command, Entry, LogId, Payload, RaftLeaderId, StoredMembership};
 

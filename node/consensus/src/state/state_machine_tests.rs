@@ -4,8 +4,8 @@ use comity_core::list::{Choice, Refusal};
 use comity_core::testing::{Federation, command_id, member};
 
 use super::*;
-use crate::applied::Position;
 use crate::log_store::LogOwner;
+use crate::state::applied::Position;
 use crate::types::{Entry, Payload, RaftLeaderId};
 
 fn entry(index: u64, payload: Payload) -> io::Result<EntryResponder<TypeConfig>> {

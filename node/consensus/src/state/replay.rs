@@ -8,7 +8,7 @@ use crate::log_store::LogStore;
 use crate::log_store::own_commands;
 use crate::off_thread::off_thread;
 use crate::segment::{MissingSegment, archive_path};
-use crate::stored_states::StoredStates;
+use crate::state::stored_states::StoredStates;
 
 /// After how many commands the progress is logged.
 const PROGRESS_COMMANDS: u64 = 50_000;

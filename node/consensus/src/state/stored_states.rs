@@ -13,9 +13,9 @@ use comity_core::sha256;
 use comity_core::values::canonical::Hex32;
 use tokio::sync::{Notify, watch};
 
-use crate::id_index::IdIndex;
 use crate::off_thread::off_thread;
-use crate::state_folder::{Digests, StateDigest, StateFolder};
+use crate::state::id_index::IdIndex;
+use crate::state::state_folder::{Digests, StateDigest, StateFolder};
 
 /// How many states are kept from which a restart can begin: the newest, and one in case that is damaged.
 const RESTART_STATES: usize = 2;

@@ -11,9 +11,9 @@ use comity_core::members::roster::{KeptRoster, Roster, member_of_node};
 use comity_core::values::canonical::Hex32;
 use tokio::sync::{Notify, oneshot, watch};
 
-use crate::annulled::Annulled;
 use crate::log_store::Leaves;
 use crate::roster_standing::RosterChecks;
+use crate::state::annulled::Annulled;
 use crate::types::{Command, Keys, LogId, NodeId, Outcome};
 
 /// How much of the log this node has applied.

@@ -9,8 +9,8 @@ use comity_core::signatures::merkle;
 use crate::log_store::LogStore;
 use crate::log_store::own_commands;
 use crate::off_thread::off_thread;
-use crate::replay::{self, ReplayError};
-use crate::stored_states::StoredStates;
+use crate::state::replay::{self, ReplayError};
+use crate::state::stored_states::StoredStates;
 
 /// The list after the commands that are purged from the log. `start_state` is the state of the invitation, in case no stored one is left.
 pub(crate) async fn list(

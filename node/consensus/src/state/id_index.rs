@@ -13,9 +13,9 @@ use comity_core::list::{CommandId, ListState, SEGMENT_COMMANDS, UsedId};
 use comity_core::values::canonical::Hex32;
 use tokio::sync::Mutex;
 
-use crate::id_file::{Damaged, IdFile};
 use crate::log_store::LogStore;
 use crate::log_store::own_commands;
+use crate::state::id_file::{Damaged, IdFile};
 
 /// How many ids are collected in memory before they are written. Ids are random, so each transaction writes most pages of the file.
 pub(crate) const BATCH_MAX_IDS: u64 = 64 * SEGMENT_COMMANDS;

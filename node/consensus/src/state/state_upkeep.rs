@@ -11,9 +11,9 @@ use tokio::time::Instant;
 
 use crate::boxed::boxed;
 use crate::consensus::{Consensus, Inner};
-use crate::replay::{self, ReplayError};
-use crate::restart;
-use crate::state_folder::StateDigest;
+use crate::state::replay::{self, ReplayError};
+use crate::state::restart;
+use crate::state::state_folder::StateDigest;
 
 /// How often the purged position is looked at. It grows in the background.
 const LOOK_EVERY: Duration = Duration::from_secs(2);

@@ -5,8 +5,8 @@ use std::io;
 use comity_core::list::SEGMENT_COMMANDS;
 use comity_core::values::canonical::Hex32;
 
-use crate::applied::Applied;
 use crate::log_store::LogStore;
+use crate::state::applied::Applied;
 
 /// The root over the first `size` commands. `None` if fewer are applied.
 pub(crate) async fn root_at(log: &LogStore, applied: &Applied, size: u64) -> io::Result<Option<Hex32>> {
