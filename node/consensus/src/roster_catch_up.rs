@@ -13,7 +13,7 @@ use comity_proto::v1;
 use openraft::async_runtime::WatchReceiver as _;
 
 use crate::consensus::Inner;
-use crate::pull::PullError;
+use crate::snapshots::pull::PullError;
 use crate::state::verify;
 use crate::transport::wire::{self, InvalidMessage, PAGE_TIMEOUT};
 use crate::types::{Keys, NodeId};

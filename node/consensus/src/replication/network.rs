@@ -19,7 +19,7 @@ use crate::list_age::QuorumAge;
 use crate::log_store::LogStore;
 use crate::random::jitter;
 use crate::replication::pipeline::{self, Follower};
-use crate::snapshot::{Snapshot, SnapshotData};
+use crate::snapshots::snapshot::{Snapshot, SnapshotData};
 use crate::transport::bandwidth::SendWindow;
 use crate::transport::peers::{CallError, Peers};
 use crate::transport::wire::{

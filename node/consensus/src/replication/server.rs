@@ -16,10 +16,10 @@ use tonic::metadata::MetadataValue;
 use tonic::{Request, Response, Status};
 
 use crate::list_age::LeaderContact;
-use crate::pages::{self, Pages};
-use crate::pull::{Pulled, Puller};
 use crate::read_index::{self, ReadIndex};
-use crate::snapshot::Snapshot;
+use crate::snapshots::pages::{self, Pages};
+use crate::snapshots::pull::{Pulled, Puller};
+use crate::snapshots::snapshot::Snapshot;
 use crate::state::applied::Applied;
 use crate::state::state_machine::Raft;
 use crate::state::verify;

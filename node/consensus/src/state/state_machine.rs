@@ -10,8 +10,8 @@ use openraft::storage::{ApplyResponder, EntryResponder, RaftStateMachine};
 use openraft::{EntryPayload, OptionalSend};
 
 use crate::log_store::{LogStore, Purged};
-use crate::snapshot::{Snapshot, SnapshotBuilder, SnapshotData};
-use crate::staged::{Staged, erased_texts};
+use crate::snapshots::snapshot::{Snapshot, SnapshotBuilder, SnapshotData};
+use crate::snapshots::staged::{Staged, erased_texts};
 use crate::state::annulled::Annulled;
 use crate::state::applied::Applied;
 use crate::state::stored_states::StoredStates;

@@ -11,7 +11,7 @@ use comity_proto::v1;
 use openraft::raft::{AppendError, AppendResult};
 use openraft::{BasicNode, EntryPayload};
 
-use crate::snapshot::SnapshotData;
+use crate::snapshots::snapshot::SnapshotData;
 use crate::transport::bandwidth::time_to_carry;
 use crate::types::{
     Command, Entry, LogId, Membership, NodeId, RaftLeaderId, SnapshotMeta, StoredMembership, TypeConfig, Vote,

@@ -8,8 +8,8 @@ use comity_core::{MemberId, Role};
 use tonic::{Code, Status};
 use tonic_types::{ErrorDetails, StatusExt as _};
 
-use crate::pull::PullError;
 use crate::segment::MissingSegment;
+use crate::snapshots::pull::PullError;
 use crate::transport::wire::InvalidMessage;
 use crate::types::NodeId;
 

@@ -8,7 +8,7 @@ use comity_core::list::ListState;
 use comity_core::values::canonical::Hex32;
 use openraft::storage::RaftSnapshotBuilder;
 
-use crate::staged::Staged;
+use crate::snapshots::staged::Staged;
 use crate::types::{Membership, RaftLeaderId, TypeConfig};
 
 pub(crate) type Snapshot = openraft::storage::Snapshot<RaftLeaderId, Membership, SnapshotData>;

@@ -17,8 +17,8 @@ use tokio::task::JoinHandle;
 
 use crate::log_store::LogStore;
 use crate::random;
-use crate::snapshot::SnapshotData;
-use crate::staged::Staged;
+use crate::snapshots::snapshot::SnapshotData;
+use crate::snapshots::staged::Staged;
 use crate::state::applied::Applied;
 use crate::state::id_index::{BATCH_MAX_IDS, IdIndex};
 use crate::state::verify;
