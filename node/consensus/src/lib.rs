@@ -6,7 +6,7 @@
 //! This crate may use core, identity, proto, openraft, sqlx and tonic. It must not know records, policies, the access log or people. It
 //! accepts signed commands and shows the list that follows from them.
 
-mod archiver;
+mod archive;
 mod boxed;
 mod config;
 mod consensus;
@@ -26,8 +26,6 @@ mod roster_catch_up;
 mod roster_file;
 mod roster_standing;
 mod runtime;
-mod segment;
-mod segment_fetch;
 #[cfg(feature = "simulation")]
 pub mod simulation;
 mod snapshots;
@@ -40,6 +38,7 @@ mod validation;
 #[cfg(feature = "simulation")]
 mod votes_given;
 
+pub use archive::segment::MissingSegment;
 pub use config::{ConsensusConfig, FARTHEST_ROUND_TRIP_MS, Timing, Tuning};
 pub use consensus::Consensus;
 pub use consensus::history::History;
@@ -51,7 +50,6 @@ pub use read::{Observes, ReadError};
 pub use replication::server::PeerConsensus;
 pub use roster_file::RosterRefused;
 pub use roster_standing::RosterStanding;
-pub use segment::MissingSegment;
 pub use state::applied::Position;
 pub use state::replay::ReplayError;
 pub use state::state_folder::StateDigest;

@@ -12,7 +12,7 @@ use openraft::errors::{InitializeError, RaftError};
 use tokio::sync::{Mutex, RwLock, Semaphore};
 
 use super::{Consensus, Inner};
-use crate::archiver;
+use crate::archive::archiver;
 use crate::boxed::boxed;
 use crate::config::{ConsensusConfig, Timing, Tuning};
 use crate::list_age::{LeaderContact, QuorumAge};

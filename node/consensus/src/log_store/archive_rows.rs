@@ -10,7 +10,7 @@ use comity_core::values::canonical::Hex32;
 use sqlx::sqlite::SqliteConnection;
 
 use super::rows::{broken, column, digest_of, failed, from_sql, to_sql};
-use crate::segment::Segment;
+use crate::archive::segment::Segment;
 
 pub(super) const SCHEMA: &str = "
 -- Segments whose commands are not all in `command`. With a root, the file has all of them, and `command` those that are not attestations.

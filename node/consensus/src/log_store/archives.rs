@@ -10,8 +10,8 @@ use tokio::sync::Notify;
 
 use super::archive_rows::ArchiveRow;
 use super::rows::broken;
+use crate::archive::segment::{MissingSegment, Segment, archive_path};
 use crate::off_thread::off_thread;
-use crate::segment::{MissingSegment, Segment, archive_path};
 use crate::{packed_file, random};
 
 /// No archive is written into the last free space, which the databases need.

@@ -14,8 +14,8 @@ use super::LogStore;
 use super::archive_rows::{self, Archived};
 use super::archives::ensure_room;
 use super::writer::Write;
+use crate::archive::segment::{MissingSegment, Segment};
 use crate::off_thread::off_thread;
-use crate::segment::{MissingSegment, Segment};
 
 impl LogStore {
     /// Notes that a restart replays the commands from this one on. Only the segments before it are archived.

@@ -10,8 +10,8 @@ use tokio::sync::OwnedSemaphorePermit;
 use tokio::time::Instant;
 use tonic::Status;
 
+use crate::archive::segment::MissingSegment;
 use crate::log_store::LogStore;
-use crate::segment::MissingSegment;
 use crate::state::applied::Applied;
 use crate::state::old_roots;
 use crate::transport::wire::{self, MAX_ENTRIES, PAGE_FULL_BYTES};

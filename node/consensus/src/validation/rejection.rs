@@ -8,7 +8,7 @@ use comity_core::{MemberId, Role};
 use tonic::{Code, Status};
 use tonic_types::{ErrorDetails, StatusExt as _};
 
-use crate::segment::MissingSegment;
+use crate::archive::segment::MissingSegment;
 use crate::snapshots::pull::PullError;
 use crate::transport::wire::InvalidMessage;
 use crate::types::NodeId;

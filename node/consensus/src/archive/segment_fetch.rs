@@ -11,9 +11,9 @@ use comity_core::values::canonical::Hex32;
 use comity_proto::v1;
 use tonic_types::StatusExt as _;
 
+use crate::archive::segment::Segment;
 use crate::off_thread::off_thread;
 use crate::random;
-use crate::segment::Segment;
 use crate::transport::peers::{CallError, Peers};
 use crate::transport::wire::{self, InvalidMessage};
 use crate::types::NodeId;

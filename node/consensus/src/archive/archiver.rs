@@ -6,9 +6,9 @@ use std::time::Duration;
 use comity_core::WeakKnownSync;
 use comity_core::values::canonical::Hex32;
 
+use crate::archive::segment_fetch::Sources;
 use crate::consensus::Inner;
 use crate::log_store::LogStore;
-use crate::segment_fetch::Sources;
 use crate::state::applied::Applied;
 use crate::transport::peers::Peers;
 
