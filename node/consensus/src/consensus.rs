@@ -20,8 +20,8 @@ use tonic::transport::Channel;
 
 use crate::boxed::boxed;
 use crate::config::{Timing, Tuning};
-use crate::list_age::{LeaderContact, QuorumAge};
 use crate::log_store::{AccessLogMark, LogStore, WitnessedHead};
+use crate::reads::list_age::{LeaderContact, QuorumAge};
 use crate::replication::server::PeerConsensus;
 use crate::snapshots::pull::Puller;
 use crate::state::applied::{Applied, Position};

@@ -15,9 +15,9 @@ use openraft::raft::{AppendResult, SnapshotResponse};
 use openraft::{BasicNode, OptionalSend, RPCTypes, RaftNetworkFactory};
 use tonic::metadata::MetadataValue;
 
-use crate::list_age::QuorumAge;
 use crate::log_store::LogStore;
 use crate::random::jitter;
+use crate::reads::list_age::QuorumAge;
 use crate::replication::pipeline::{self, Follower};
 use crate::snapshots::snapshot::{Snapshot, SnapshotData};
 use crate::transport::bandwidth::SendWindow;

@@ -15,8 +15,8 @@ use tokio::time::Instant;
 use tonic::metadata::MetadataValue;
 use tonic::{Request, Response, Status};
 
-use crate::list_age::LeaderContact;
-use crate::read_index::{self, ReadIndex};
+use crate::reads::list_age::LeaderContact;
+use crate::reads::read_index::{self, ReadIndex};
 use crate::snapshots::pages::{self, Pages};
 use crate::snapshots::pull::{Pulled, Puller};
 use crate::snapshots::snapshot::Snapshot;

@@ -8,13 +8,13 @@ use tokio::time::Instant;
 use crate::boxed::boxed;
 use crate::consensus::{Consensus, Inner};
 use crate::random::jitter;
-use crate::read::Observes;
+use crate::reads::read::Observes;
+use crate::reads::unheard::Unheard;
 use crate::state::applied::Waiting;
 use crate::state::verify;
 use crate::submission::forwarding::{Attempt, Priority};
 use crate::submission::pool::{Origin, is_urgent};
 use crate::types::Command;
-use crate::unheard::Unheard;
 
 /// How long submitting may take in all, beyond the time that the slowest line needs for the text.
 pub const SUBMIT_TIMEOUT: Duration = Duration::from_secs(15);

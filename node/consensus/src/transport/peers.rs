@@ -24,12 +24,12 @@ use tonic::{Request, Response, Status, TimeoutExpired};
 use tonic_types::StatusExt as _;
 
 use crate::random::jitter;
+use crate::reads::unheard::Unheard;
 use crate::transport::bandwidth::Unanswered;
 use crate::transport::route::{Detour, RelayCandidate, RelayCandidates, Route, SharedDetour};
 use crate::transport::watched_line::{PING_INTERVAL, PING_TIMEOUT};
 use crate::transport::wire::{AppendResponse, InvalidMessage, MESSAGE_MAX_BYTES, Sender};
 use crate::types::NodeId;
-use crate::unheard::Unheard;
 use crate::validation::peer_answer::{ConfirmedEntries, ImplausibleAnswer, SentEntries};
 
 /// How long to wait before trying to reach a node again, in milliseconds. [`jitter`] shortens each wait.

@@ -6,13 +6,13 @@ use comity_proto::v1;
 
 use crate::boxed::boxed;
 use crate::consensus::{Consensus, Inner};
-use crate::list_age::milliseconds;
 use crate::random::jitter;
-use crate::read_index::{self, ReadIndex};
+use crate::reads::list_age::milliseconds;
+use crate::reads::read_index::{self, ReadIndex};
+use crate::reads::unheard::Unheard;
 use crate::transport::peers::CallError;
 use crate::transport::wire;
 use crate::types::NodeId;
-use crate::unheard::Unheard;
 
 /// How long the leader may take for one answer.
 const CALL_TIMEOUT: Duration = Duration::from_secs(3);

@@ -1,0 +1,6 @@
+//! Tells a reader how current the list is, and waits until it is.
+
+pub(crate) mod list_age;
+pub(crate) mod read;
+pub(crate) mod read_index;
+pub(crate) mod unheard;
