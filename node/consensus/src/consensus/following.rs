@@ -7,7 +7,7 @@ use openraft::errors::Fatal;
 
 use super::{Consensus, Inner};
 use crate::boxed::boxed;
-use crate::roster_standing::RosterStanding;
+use crate::members::roster_standing::RosterStanding;
 
 /// For how long the answer of a quorum confirms the roster. An election takes less.
 const CONFIRMED_FOR: Duration = Duration::from_secs(5);

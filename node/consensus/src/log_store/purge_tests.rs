@@ -56,7 +56,7 @@ async fn rebuilt(federation: &Federation, log: &LogStore) -> (u64, Hex32) {
 /// A log with accepted commands, and entries between them that get no leaf.
 fn entries(federation: &Federation, count: u64) -> (Vec<Entry>, Vec<Submission>, ListState) {
     let mut list = ListState::new(Arc::clone(&federation.genesis));
-    let membership = crate::types::Membership::from(crate::membership::founders(&federation.genesis));
+    let membership = crate::types::Membership::from(crate::members::membership::founders(&federation.genesis));
     let mut entries = vec![Entry { log_id: id(0, 0), payload: Payload::Membership(membership) }];
     let mut leaves = Vec::new();
     for index in 1..count {

@@ -74,7 +74,7 @@ async fn passes_the_storage_tests_of_openraft() {
 async fn acknowledged_writes_survive_a_restart() {
     let (folder, federation) = (tempfile::tempdir().unwrap(), Federation::new(3));
     let mut log = open(&folder, &federation).await;
-    let membership = crate::types::Membership::from(crate::membership::founders(&federation.genesis));
+    let membership = crate::types::Membership::from(crate::members::membership::founders(&federation.genesis));
     let mut entries = vec![Entry { log_id: id(0, 0), payload: Payload::Membership(membership) }, blank(1, 1)];
     entries.extend((2..200).map(|index| table(&federation, 1, index)));
     log.save_vote(&Vote::new_committed(1, 1)).await.unwrap();

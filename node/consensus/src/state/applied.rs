@@ -12,7 +12,7 @@ use comity_core::values::canonical::Hex32;
 use tokio::sync::{Notify, oneshot, watch};
 
 use crate::log_store::Leaves;
-use crate::roster_standing::RosterChecks;
+use crate::members::roster_standing::RosterChecks;
 use crate::state::annulled::Annulled;
 use crate::types::{Command, Keys, LogId, NodeId, Outcome};
 

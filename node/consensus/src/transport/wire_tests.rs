@@ -17,7 +17,7 @@ fn id(term: u64, index: u64) -> LogId {
 fn request() -> AppendRequest {
     let federation = Federation::new(3);
     let (tabling, _) = federation.table(member("FR"), 1);
-    let membership = Membership::from(crate::membership::founders(&federation.genesis));
+    let membership = Membership::from(crate::members::membership::founders(&federation.genesis));
     AppendRequest {
         vote: Vote::new_committed(7, 2),
         prev_log_id: Some(id(3, 9)),
@@ -87,8 +87,10 @@ fn only_committed_entries_may_lack_their_text() {
 #[test]
 fn snapshots_and_pages_decode_unchanged() {
     let federation = Federation::new(3);
-    let membership =
-        StoredMembership::new(Some(id(1, 4)), Membership::from(crate::membership::founders(&federation.genesis)));
+    let membership = StoredMembership::new(
+        Some(id(1, 4)),
+        Membership::from(crate::members::membership::founders(&federation.genesis)),
+    );
     let data = SnapshotData { commands: 7, root: Hex32([8; 32]), staged: None };
     let sent = SnapshotOffer { vote: Vote::new_committed(7, 2), last: id(3, 10), membership, data };
     let message = from_snapshot_offer(SENDER, &sent);

@@ -13,7 +13,7 @@ use comity_identity::Peer;
 use openraft::EntryPayload;
 
 use crate::log_store::LogStore;
-use crate::membership;
+use crate::members::membership;
 use crate::state::applied::Applied;
 use crate::state::verify;
 use crate::transport::sender::KnownSender;

@@ -9,7 +9,7 @@ use openraft::ChangeMembers;
 use openraft::async_runtime::WatchReceiver as _;
 
 use crate::consensus::Inner;
-use crate::membership::{Step, next_step, nodes_of, still_needed};
+use crate::members::membership::{Step, next_step, nodes_of, still_needed};
 use crate::types::NodeId;
 
 /// How long a node is still called at its old address. It moves only after it has heard that the command for that is committed, and
