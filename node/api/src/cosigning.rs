@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use comity_app::Node;
-use comity_consensus::cosign::{Agreed, CosignError, Heads};
+use comity_consensus::cosigning::cosign::{Agreed, CosignError, Heads};
 use comity_core::MemberId;
 use comity_core::signatures::checkpoint::SignedCheckpoint;
 use comity_proto::v1;

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use comity_app::Node;
-use comity_consensus::cosign::CosignError;
+use comity_consensus::cosigning::cosign::CosignError;
 use comity_consensus::{Digest, DigestKind};
 use comity_core::MemberId;
 use comity_core::signatures::checkpoint::SignedCheckpoint;

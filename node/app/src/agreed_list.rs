@@ -21,7 +21,7 @@ pub(crate) mod watch;
 use std::collections::BTreeSet;
 
 use comity_consensus::Consensus;
-use comity_consensus::cosign::{Agreed, Cosigner};
+use comity_consensus::cosigning::cosign::{Agreed, Cosigner};
 use comity_core::list::consolidated_text::{ConsolidatedText, Lineage};
 use comity_core::list::entry_graph::EntryGraph;
 use comity_core::list::{Entry, EntryId, LaterAnnulment};

@@ -2,7 +2,7 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
-use comity_consensus::cosign::CosignError;
+use comity_consensus::cosigning::cosign::CosignError;
 use comity_consensus::{Observes, SubmitError};
 use comity_core::Violations;
 use comity_core::list::Refusal;

@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
-use comity_consensus::cosign::Agreed;
+use comity_consensus::cosigning::cosign::Agreed;
 use comity_consensus::{Detour, RosterStanding};
 use comity_core::approvals::approval::CautionCode;
 use comity_core::messages::disk_usage::DiskUsage;

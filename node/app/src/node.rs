@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use comity_consensus::Consensus;
-use comity_consensus::cosign::Cosigner;
+use comity_consensus::cosigning::cosign::Cosigner;
 use comity_core::members::genesis::{Genesis, RosterMember};
 use comity_core::messages::reason::Reason;
 use comity_core::records::clearance::People;

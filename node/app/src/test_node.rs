@@ -9,7 +9,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use comity_consensus::Consensus;
-use comity_consensus::cosign::Cosigner;
+use comity_consensus::cosigning::cosign::Cosigner;
 use comity_core::list::EntryId;
 use comity_core::records::clearance::People;
 use comity_core::records::document::Document;

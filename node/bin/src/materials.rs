@@ -4,7 +4,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use comity_app::Keys;
-use comity_consensus::cosign::Heads;
+use comity_consensus::cosigning::cosign::Heads;
 use comity_core::list::ListState;
 use comity_core::members::genesis::{Genesis, RosterMember};
 use comity_core::members::roster::{KeptRoster, Roster};

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use comity_app::{Node, NodeParts, PinsFile, load_policies};
-use comity_consensus::cosign::Cosigner;
+use comity_consensus::cosigning::cosign::Cosigner;
 use comity_consensus::{Consensus, ConsensusConfig, Tuning};
 use comity_store::{KeyFile, NationalStore, StoreLocation};
 

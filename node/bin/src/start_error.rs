@@ -4,7 +4,7 @@ use std::io::ErrorKind;
 use std::path::PathBuf;
 
 use comity_app::{AppError, InternalError};
-use comity_consensus::cosign::CosignError;
+use comity_consensus::cosigning::cosign::CosignError;
 use comity_core::list::export::UnprovenExport;
 use comity_core::{MemberId, Violations};
 use comity_identity::tls::TlsSetupError;

@@ -6,7 +6,7 @@ use std::time::Duration;
 use comity_app::AppError;
 use comity_consensus::DigestKind;
 use comity_consensus::RosterStanding;
-use comity_consensus::cosign::{CosignError, Heads};
+use comity_consensus::cosigning::cosign::{CosignError, Heads};
 use comity_core::messages::reason::Reason;
 use comity_core::signatures::checkpoint::SignedCheckpoint;
 use comity_core::{FieldProblem, MemberId};

@@ -5,7 +5,7 @@ mod evidence;
 
 use std::time::Duration;
 
-use comity_consensus::cosign::{Agreed, Heads};
+use comity_consensus::cosigning::cosign::{Agreed, Heads};
 use comity_core::list::export::{ExportedPublication, ExportedText, ListExport, escape_into};
 use comity_core::list::{Authority, Publication, SEGMENT_COMMANDS};
 use comity_core::signatures::checkpoint::SignedCheckpoint;

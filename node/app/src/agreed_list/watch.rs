@@ -6,7 +6,7 @@
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 use comity_consensus::Position;
-use comity_consensus::cosign::Agreed;
+use comity_consensus::cosigning::cosign::Agreed;
 use comity_core::SpiffeId;
 use tokio::sync::watch;
 

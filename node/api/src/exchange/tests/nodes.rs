@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use comity_app::{Keys, Node, NodeParts, load_policies};
 use comity_consensus::Consensus;
-use comity_consensus::cosign::Cosigner;
+use comity_consensus::cosigning::cosign::Cosigner;
 use comity_consensus::simulation::Dialler;
 use comity_core::audit::access::certificate::{LoggedCertificate, Port};
 use comity_core::list::Submission;

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use comity_consensus::cosign::Heads;
+use comity_consensus::cosigning::cosign::Heads;
 use comity_core::list::export::annulling_leaves;
 use comity_core::list::{EntryId, ListState, Publication};
 use comity_core::messages::reason::Reason;

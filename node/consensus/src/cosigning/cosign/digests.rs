@@ -10,7 +10,7 @@ use sqlx::Row as _;
 
 use super::{CosignError, Cosigner};
 use crate::boxed::boxed;
-use crate::digest::{Digest, DigestKind};
+use crate::cosigning::digest::{Digest, DigestKind};
 
 impl Cosigner {
     /// The newest state that enough members have cosigned. Its size is the number of commands, its root the digest.

@@ -29,7 +29,7 @@ use tokio::sync::watch;
 use self::newest::NewestRoots;
 use self::signed::Recorded;
 use crate::boxed::boxed;
-use crate::digest::DigestKind;
+use crate::cosigning::digest::DigestKind;
 use crate::log_store::on_disk::ensure_on_disk;
 
 /// The checkpoints of both logs at one position.

@@ -1,7 +1,7 @@
 use comity_core::testing::Federation;
 
 use super::*;
-use crate::digest::Digest;
+use crate::cosigning::digest::Digest;
 use crate::log_store::on_disk::testing::{Unsynced, log_bytes};
 
 fn at() -> Timestamp {
