@@ -18,11 +18,11 @@ use comity_core::{KnownSync, MemberId};
 use tokio::sync::{Semaphore, watch};
 use tonic::transport::Channel;
 
-use crate::boxed::boxed;
 use crate::config::{Timing, Tuning};
 use crate::log_store::{AccessLogMark, LogStore, WitnessedHead};
 use crate::reads::list_age::{LeaderContact, QuorumAge};
 use crate::replication::server::PeerConsensus;
+use crate::runtime::boxed::boxed;
 use crate::snapshots::pull::Puller;
 use crate::state::applied::{Applied, Position};
 use crate::state::state_machine::Raft;

@@ -7,15 +7,11 @@
 //! accepts signed commands and shows the list that follows from them.
 
 mod archive;
-mod boxed;
 mod config;
 mod consensus;
 pub mod cosigning;
 mod log_store;
 mod members;
-mod off_thread;
-mod packed_file;
-mod random;
 mod reads;
 mod replication;
 mod runtime;

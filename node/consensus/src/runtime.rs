@@ -1,5 +1,9 @@
 //! The async runtime on which openraft runs.
 
+pub(crate) mod boxed;
+pub(crate) mod off_thread;
+pub(crate) mod packed_file;
+pub(crate) mod random;
 #[cfg(feature = "simulation")]
 mod seeded;
 

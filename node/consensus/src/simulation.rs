@@ -9,14 +9,15 @@ use comity_core::list::ListState;
 use comity_core::members::genesis::Genesis;
 use comity_core::members::roster::node_id;
 
-use crate::boxed::boxed;
 use crate::config::{Timing, Tuning};
 use crate::consensus::Consensus;
 use crate::consensus::opening::{NodeIdentity, OpenError};
 use crate::log_store::{LogOwner, LogStore};
+use crate::runtime::boxed::boxed;
+use crate::runtime::random;
 use crate::state::stored_states::StoredStates;
 use crate::transport::peers::Dial;
-use crate::{random, votes_given};
+use crate::votes_given;
 
 pub use crate::log_store::{DiskFaults, SimulatedDisk};
 pub use crate::transport::peers::Dialler;

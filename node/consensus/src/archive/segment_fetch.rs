@@ -12,8 +12,8 @@ use comity_proto::v1;
 use tonic_types::StatusExt as _;
 
 use crate::archive::segment::Segment;
-use crate::off_thread::off_thread;
-use crate::random;
+use crate::runtime::off_thread::off_thread;
+use crate::runtime::random;
 use crate::transport::peers::{CallError, Peers};
 use crate::transport::wire::{self, InvalidMessage};
 use crate::types::NodeId;

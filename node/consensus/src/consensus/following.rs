@@ -6,8 +6,8 @@ use openraft::async_runtime::WatchReceiver as _;
 use openraft::errors::Fatal;
 
 use super::{Consensus, Inner};
-use crate::boxed::boxed;
 use crate::members::roster_standing::RosterStanding;
+use crate::runtime::boxed::boxed;
 
 /// For how long the answer of a quorum confirms the roster. An election takes less.
 const CONFIRMED_FOR: Duration = Duration::from_secs(5);

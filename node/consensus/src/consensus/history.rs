@@ -6,7 +6,7 @@ use comity_core::list::SEGMENT_COMMANDS;
 use comity_core::values::canonical::Hex32;
 
 use super::Consensus;
-use crate::boxed::boxed;
+use crate::runtime::boxed::boxed;
 use crate::state::old_roots;
 
 /// How much of the command log this node has.

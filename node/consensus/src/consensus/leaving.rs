@@ -6,7 +6,7 @@ use comity_core::MemberId;
 use openraft::async_runtime::WatchReceiver as _;
 
 use super::{Consensus, Inner};
-use crate::boxed::boxed;
+use crate::runtime::boxed::boxed;
 use crate::types::NodeId;
 
 impl Consensus {

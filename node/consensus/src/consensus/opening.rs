@@ -13,7 +13,6 @@ use tokio::sync::{Mutex, RwLock, Semaphore};
 
 use super::{Consensus, Inner};
 use crate::archive::archiver;
-use crate::boxed::boxed;
 use crate::config::{ConsensusConfig, Timing, Tuning};
 use crate::log_store::{Leaves, LogOwner, LogStore, OpenLogError};
 use crate::members::membership;
@@ -23,6 +22,7 @@ use crate::reads::list_age::{LeaderContact, QuorumAge};
 use crate::replication::lost_leader;
 use crate::replication::network::PeerNetworks;
 use crate::replication::server::{self, PeerConsensus};
+use crate::runtime::boxed::boxed;
 use crate::snapshots::pages;
 use crate::snapshots::pull::Puller;
 use crate::snapshots::texts;

@@ -28,9 +28,9 @@ use tokio::sync::watch;
 
 use self::newest::NewestRoots;
 use self::signed::Recorded;
-use crate::boxed::boxed;
 use crate::cosigning::digest::DigestKind;
 use crate::log_store::on_disk::ensure_on_disk;
+use crate::runtime::boxed::boxed;
 
 /// The checkpoints of both logs at one position.
 #[derive(Debug, Clone, PartialEq)]

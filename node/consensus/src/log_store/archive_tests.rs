@@ -10,7 +10,7 @@ use tempfile::TempDir;
 use super::tests::{id, open, reopen};
 use super::*;
 use crate::archive::segment::{MissingSegment, Segment, archive_path};
-use crate::packed_file;
+use crate::runtime::packed_file;
 use crate::types::StoredMembership;
 
 const SEGMENT: usize = SEGMENT_COMMANDS as usize;

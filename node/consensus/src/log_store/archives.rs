@@ -11,8 +11,8 @@ use tokio::sync::Notify;
 use super::archive_rows::ArchiveRow;
 use super::rows::broken;
 use crate::archive::segment::{MissingSegment, Segment, archive_path};
-use crate::off_thread::off_thread;
-use crate::{packed_file, random};
+use crate::runtime::off_thread::off_thread;
+use crate::runtime::{packed_file, random};
 
 /// No archive is written into the last free space, which the databases need.
 const RESERVE_BYTES: u64 = 64 * 1024 * 1024;

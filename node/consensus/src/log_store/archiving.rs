@@ -15,7 +15,7 @@ use super::archive_rows::{self, Archived};
 use super::archives::ensure_room;
 use super::writer::Write;
 use crate::archive::segment::{MissingSegment, Segment};
-use crate::off_thread::off_thread;
+use crate::runtime::off_thread::off_thread;
 
 impl LogStore {
     /// Notes that a restart replays the commands from this one on. Only the segments before it are archived.

@@ -17,7 +17,7 @@ use super::owner::LogOwner;
 use super::recent::{Recent, entry_bytes};
 use super::state::{State, lock};
 use super::writer::Write;
-use crate::random;
+use crate::runtime::random;
 use crate::types::{Command, Entry, LogId, StoredMembership, Vote};
 
 /// How slow and unreliable a disk is.

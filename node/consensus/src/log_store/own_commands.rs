@@ -6,7 +6,7 @@ use comity_core::list::{Checked, Refusal, SEGMENT_COMMANDS, Submission, check_ow
 use comity_core::values::canonical::Hex32;
 
 use crate::log_store::LogStore;
-use crate::off_thread::off_thread;
+use crate::runtime::off_thread::off_thread;
 use crate::state::verify::PROCESSORS;
 
 /// How much is read at a time. A segment of attestations fits, so that its archive is unpacked once.

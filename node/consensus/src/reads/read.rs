@@ -4,12 +4,12 @@ use std::time::Duration;
 
 use comity_proto::v1;
 
-use crate::boxed::boxed;
 use crate::consensus::{Consensus, Inner};
-use crate::random::jitter;
 use crate::reads::list_age::milliseconds;
 use crate::reads::read_index::{self, ReadIndex};
 use crate::reads::unheard::Unheard;
+use crate::runtime::boxed::boxed;
+use crate::runtime::random::jitter;
 use crate::transport::peers::CallError;
 use crate::transport::wire;
 use crate::types::NodeId;

@@ -15,7 +15,7 @@ use comity_proto::v1;
 use openraft::async_runtime::WatchReceiver as _;
 
 use crate::consensus::Inner;
-use crate::random::jitter;
+use crate::runtime::random::jitter;
 use crate::transport::wire::TransferRequest;
 use crate::types::{NodeId, Vote};
 

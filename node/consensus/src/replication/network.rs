@@ -16,9 +16,9 @@ use openraft::{BasicNode, OptionalSend, RPCTypes, RaftNetworkFactory};
 use tonic::metadata::MetadataValue;
 
 use crate::log_store::LogStore;
-use crate::random::jitter;
 use crate::reads::list_age::QuorumAge;
 use crate::replication::pipeline::{self, Follower};
+use crate::runtime::random::jitter;
 use crate::snapshots::snapshot::{Snapshot, SnapshotData};
 use crate::transport::bandwidth::SendWindow;
 use crate::transport::peers::{CallError, Peers};

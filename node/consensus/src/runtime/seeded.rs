@@ -7,7 +7,7 @@ use openraft_rt_tokio::TokioRuntime;
 use rand::SeedableRng as _;
 use rand::rngs::SmallRng;
 
-use crate::random;
+use crate::runtime::random;
 
 /// Tokio with other random numbers.
 #[derive(Debug)]

@@ -16,7 +16,7 @@ use tokio::sync::watch;
 use tokio::task::JoinHandle;
 
 use crate::log_store::LogStore;
-use crate::random;
+use crate::runtime::random;
 use crate::snapshots::snapshot::SnapshotData;
 use crate::snapshots::staged::Staged;
 use crate::state::applied::Applied;

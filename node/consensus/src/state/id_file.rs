@@ -8,7 +8,7 @@ use comity_core::values::canonical::Hex32;
 use sqlx::sqlite::{SqliteConnectOptions, SqliteConnection, SqliteJournalMode, SqliteSynchronous};
 use sqlx::{ConnectOptions as _, Connection as _};
 
-use crate::off_thread::off_thread;
+use crate::runtime::off_thread::off_thread;
 
 const SCHEMA: &str = "
 CREATE TABLE IF NOT EXISTS used_id (id BLOB PRIMARY KEY, leaf INTEGER NOT NULL, hash BLOB NOT NULL) WITHOUT ROWID;

@@ -7,7 +7,7 @@ use comity_core::list::{Checked, ListState, Refusal, SEGMENT_COMMANDS};
 use crate::archive::segment::{MissingSegment, archive_path};
 use crate::log_store::LogStore;
 use crate::log_store::own_commands;
-use crate::off_thread::off_thread;
+use crate::runtime::off_thread::off_thread;
 use crate::state::stored_states::StoredStates;
 
 /// After how many commands the progress is logged.

@@ -8,7 +8,7 @@ use comity_core::signatures::merkle;
 
 use crate::log_store::LogStore;
 use crate::log_store::own_commands;
-use crate::off_thread::off_thread;
+use crate::runtime::off_thread::off_thread;
 use crate::state::replay::{self, ReplayError};
 use crate::state::stored_states::StoredStates;
 

@@ -9,7 +9,7 @@ use openraft::storage::RaftStateMachine as _;
 
 use super::*;
 use crate::log_store::{LogOwner, Purged};
-use crate::packed_file;
+use crate::runtime::packed_file;
 use crate::state::applied::Applied;
 use crate::state::state_machine::StateMachine;
 use crate::submission::pool::Pool;

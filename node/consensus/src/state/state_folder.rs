@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use comity_core::sha256;
 use comity_core::values::canonical::Hex32;
 
-use crate::packed_file;
+use crate::runtime::packed_file;
 
 const DIGESTS_FILE: &str = "digests.gz";
 const DIGESTS_FORMAT: &str = "comity-state-digests/1";

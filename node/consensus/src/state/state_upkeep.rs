@@ -9,8 +9,8 @@ use comity_core::list::{ListState, SEGMENT_COMMANDS};
 use tokio::sync::watch;
 use tokio::time::Instant;
 
-use crate::boxed::boxed;
 use crate::consensus::{Consensus, Inner};
+use crate::runtime::boxed::boxed;
 use crate::state::replay::{self, ReplayError};
 use crate::state::restart;
 use crate::state::state_folder::StateDigest;

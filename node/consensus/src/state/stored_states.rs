@@ -13,7 +13,7 @@ use comity_core::sha256;
 use comity_core::values::canonical::Hex32;
 use tokio::sync::{Notify, watch};
 
-use crate::off_thread::off_thread;
+use crate::runtime::off_thread::off_thread;
 use crate::state::id_index::IdIndex;
 use crate::state::state_folder::{Digests, StateDigest, StateFolder};
 

@@ -3,7 +3,7 @@
 use std::num::NonZero;
 use std::sync::LazyLock;
 
-use crate::random;
+use crate::runtime::random;
 use crate::types::{Command, Keys};
 
 /// Up to this many commands are checked without another thread.

@@ -15,8 +15,8 @@ use comity_proto::v1;
 use openraft::EntryPayload;
 use tokio::time::Instant;
 
-use crate::random::{self, jitter};
 use crate::replication::copy_spacing::{CROSSINGS, CopySpacing};
+use crate::runtime::random::{self, jitter};
 use crate::state::applied::Applied;
 use crate::state::verify;
 use crate::transport::wire::{self, ANNOUNCE_MAX_COMMANDS, AppendRequest, BATCH_MAX_BYTES};

@@ -5,11 +5,11 @@ use std::time::Duration;
 use comity_core::list::{Accepted, Refusal, Submission};
 use tokio::time::Instant;
 
-use crate::boxed::boxed;
 use crate::consensus::{Consensus, Inner};
-use crate::random::jitter;
 use crate::reads::read::Observes;
 use crate::reads::unheard::Unheard;
+use crate::runtime::boxed::boxed;
+use crate::runtime::random::jitter;
 use crate::state::applied::Waiting;
 use crate::state::verify;
 use crate::submission::forwarding::{Attempt, Priority};

@@ -23,8 +23,8 @@ use tonic::transport::{Channel, Endpoint};
 use tonic::{Request, Response, Status, TimeoutExpired};
 use tonic_types::StatusExt as _;
 
-use crate::random::jitter;
 use crate::reads::unheard::Unheard;
+use crate::runtime::random::jitter;
 use crate::transport::bandwidth::Unanswered;
 use crate::transport::route::{Detour, RelayCandidate, RelayCandidates, Route, SharedDetour};
 use crate::transport::watched_line::{PING_INTERVAL, PING_TIMEOUT};

@@ -133,7 +133,7 @@ impl Route {
         let mut others = (self.others)();
         // In random order, so that the work is shared.
         for at in (1..others.len()).rev() {
-            let with = crate::random::number() % (u64::try_from(at).unwrap_or(u64::MAX) + 1);
+            let with = crate::runtime::random::number() % (u64::try_from(at).unwrap_or(u64::MAX) + 1);
             others.swap(at, usize::try_from(with).unwrap_or_default());
         }
         others.truncate(ASKED_MAX);

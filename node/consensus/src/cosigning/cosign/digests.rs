@@ -9,8 +9,8 @@ use comity_core::signatures::checkpoint::SignedCheckpoint;
 use sqlx::Row as _;
 
 use super::{CosignError, Cosigner};
-use crate::boxed::boxed;
 use crate::cosigning::digest::{Digest, DigestKind};
+use crate::runtime::boxed::boxed;
 
 impl Cosigner {
     /// The newest state that enough members have cosigned. Its size is the number of commands, its root the digest.

@@ -2,7 +2,7 @@
 
 use std::io;
 
-use crate::random;
+use crate::runtime::random;
 
 /// Runs `work` on a thread for blocking work. The simulation has only one thread, and runs it at once.
 pub(crate) async fn off_thread<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> io::Result<T> {
