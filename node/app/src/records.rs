@@ -53,8 +53,8 @@ use comity_core::records::proposal::SubjectEvent;
 use comity_core::{FieldProblem, KnownSync, Marking, RecordId, RecordKind, SpiffeId, VersionId, Violations};
 use comity_store::NationalStore;
 use comity_store::copies::StoredCopy;
+use comity_store::records::titles::Search;
 use comity_store::records::{NewRecord, RecordError, RecordState, StoredRecord};
-use comity_store::titles::Search;
 
 use crate::action::ApprovalRequest;
 use crate::agreed_list::AgreedList;

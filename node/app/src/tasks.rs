@@ -30,7 +30,7 @@ use comity_core::list::CaseId;
 use comity_core::messages::task::{Incomplete, TaskSource, Tick};
 use comity_core::official::gaps::GapKind;
 use comity_core::{KnownSync, Role, SpiffeId};
-use comity_store::markings::HiddenMarkings;
+use comity_store::records::markings::HiddenMarkings;
 use futures::future::{BoxFuture, join_all};
 
 use self::approvals::Whose;

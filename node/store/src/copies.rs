@@ -20,8 +20,8 @@ use crate::boxed::boxed;
 use crate::columns::{self, sql_int, sql_limit};
 use crate::database::Database;
 use crate::error::StoreError;
-use crate::markings::HiddenMarkings;
 use crate::page::Page;
+use crate::records::markings::HiddenMarkings;
 use crate::seal::Sealer;
 use crate::sql::{Row, query, select_in};
 

@@ -9,11 +9,11 @@ use comity_core::{MemberId, RecordId, Timestamp};
 
 use crate::access_log::AccessLogError;
 use crate::boxed::boxed;
-use crate::erasing::Eraser;
 use crate::erasure_journal::{is_whole, parse_share};
 use crate::error::StoreError;
 use crate::national::NationalStore;
 use crate::open_error::OpenError;
+use crate::records::erasing::Eraser;
 use crate::shares::table::Rows;
 use crate::shares::{self, Pair};
 use crate::sql::query;

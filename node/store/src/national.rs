@@ -17,16 +17,13 @@ use crate::approvals::Approvals;
 use crate::boxed::boxed;
 use crate::copies::{Copies, unconfirmed};
 use crate::database::{Database, Dialect};
-use crate::erasing::Eraser;
 use crate::erasure_journal::ErasureJournal;
 use crate::error::StoreError;
 use crate::expulsions::Expulsions;
-use crate::feed_steps::FeedSteps;
 use crate::lease::{Lease, LeaseEnd};
 use crate::location::StoreLocation;
 use crate::lock::{Lock, create_private};
 use crate::lost::LostRecords;
-use crate::markings::Markings;
 use crate::metadata::StoreMetadata;
 use crate::notes::{NoteStore, gap_notes};
 use crate::official::OfficialLists;
@@ -36,17 +33,20 @@ use crate::party_groups::PartyGroups;
 use crate::policies::Policies;
 use crate::recalls::{Recalls, ReceivedRecalls, reasons};
 use crate::records::Records;
+use crate::records::erasing::Eraser;
+use crate::records::feed_steps::FeedSteps;
+use crate::records::marking_backfill;
+use crate::records::markings::Markings;
+use crate::records::titles::Titles;
 use crate::restored::RestoredFile;
 use crate::restrictions::Restrictions;
 use crate::seal::{KeyFile, Sealer};
 use crate::space::Space;
 use crate::ticks::Ticks;
-use crate::titles::Titles;
 use crate::used_keys::UsedKeys;
 use crate::witness::Witness;
 use crate::{
-    approvals, identity, incremental_vacuum, marking_backfill, repeated_erasures, rotation, schema, scratch, shares,
-    taken_back,
+    approvals, identity, incremental_vacuum, repeated_erasures, rotation, schema, scratch, shares, taken_back,
 };
 
 /// The national store. Clones share one store.

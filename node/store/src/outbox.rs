@@ -43,7 +43,7 @@ pub use types::{
 use crate::boxed::boxed;
 use crate::columns::{self, sql_int, sql_limit};
 use crate::error::StoreError;
-use crate::markings::HiddenMarkings;
+use crate::records::markings::HiddenMarkings;
 use crate::records::rows;
 use crate::sql::query;
 

@@ -1,14 +1,20 @@
 //! This member's own records with all their versions, and the parties that two people decided to share them with.
 
 mod ended_terms;
+pub(crate) mod erasing;
+pub mod feed_steps;
 mod later_decisions;
 pub(crate) mod lost_shares;
 pub(crate) mod lost_version;
+pub(crate) mod marking_backfill;
+pub mod markings;
 pub(crate) mod raised_marking;
 mod revising;
 pub(crate) mod rows;
+pub(crate) mod sealed_title;
 pub(crate) mod sharing;
 pub(crate) mod tabling;
+pub mod titles;
 pub(crate) mod types;
 pub mod untabled;
 
@@ -33,7 +39,6 @@ use crate::columns::{self, sql_limit};
 use crate::database::{Connection, Database};
 use crate::erasure_journal::ErasureJournal;
 use crate::error::StoreError;
-use crate::markings;
 use crate::notes::{self, StoredNote};
 use crate::page::Page;
 use crate::seal::Sealer;

@@ -10,8 +10,8 @@ use comity_core::records::document::LinkTarget;
 use comity_core::sharing::dossier::{Omission, Selection, WhyOmitted};
 use comity_core::{Marking, RecordId, RecordKind, SpiffeId, Timestamp, VersionId};
 use comity_store::approvals::Approval;
-use comity_store::markings::MarkedVersion;
 use comity_store::records::StoredRecord;
+use comity_store::records::markings::MarkedVersion;
 
 use crate::boxed::boxed;
 use crate::dossiers::Dossiers;

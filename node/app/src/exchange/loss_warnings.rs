@@ -4,7 +4,7 @@ use comity_core::members::genesis::RosterMember;
 use comity_core::members::roster::MemberStatus;
 use comity_core::messages::warning::{UnreportedCause, Warning};
 use comity_core::{MemberId, SpiffeId};
-use comity_store::markings::HiddenMarkings;
+use comity_store::records::markings::HiddenMarkings;
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};

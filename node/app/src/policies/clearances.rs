@@ -7,7 +7,7 @@ use comity_core::records::clearance::{Clearance, People};
 use comity_core::sharing::release::{RecordHeader, ReleaseLevel};
 use comity_core::{Marking, MemberId, RecordId, Role, SpiffeId, Tier, Timestamp};
 use comity_policy::Held;
-use comity_store::markings::{HiddenMarkings, MarkedVersion};
+use comity_store::records::markings::{HiddenMarkings, MarkedVersion};
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};

@@ -6,8 +6,8 @@ use comity_core::messages::reason::Reason;
 use comity_core::sharing::recall::{Answer, BECAUSE_MAX_CHARS};
 use comity_core::sharing::view::ItemDocument;
 use comity_core::{FieldProblem, RecordId, SpiffeId, Violations};
-use comity_store::markings::MarkedVersion;
 use comity_store::recalls::{CopyHold, RetainedCopy};
+use comity_store::records::markings::MarkedVersion;
 
 use crate::action::ApprovalRequest;
 use crate::boxed::boxed;

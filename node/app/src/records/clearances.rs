@@ -6,9 +6,9 @@ use comity_core::records::document::{Document, LinkTarget};
 use comity_core::sharing::release::{RecordHeader, ReleaseLevel};
 use comity_core::{Marking, RecordId, RecordKind, SpiffeId, Timestamp, VersionId};
 use comity_policy::Held;
-use comity_store::markings::MarkedVersion;
 use comity_store::recalls::ReceivedRecall;
 use comity_store::records::StoredRecord;
+use comity_store::records::markings::MarkedVersion;
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};

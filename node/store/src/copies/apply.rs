@@ -11,7 +11,7 @@ use super::replaced;
 use crate::columns::{self, sql_int};
 use crate::database::Connection;
 use crate::error::StoreError;
-use crate::markings::{self, MarkedVersion};
+use crate::records::markings::{self, MarkedVersion};
 use crate::seal::Sealer;
 use crate::sql::{Value, insert_rows, query, select_in};
 

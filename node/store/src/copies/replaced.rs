@@ -8,7 +8,7 @@ use super::item::{discover_of, open_item, seal_item};
 use crate::columns;
 use crate::database::Connection;
 use crate::error::StoreError;
-use crate::markings;
+use crate::records::markings;
 use crate::seal::Sealer;
 use crate::sql::{Value, insert_rows, query, select_in};
 

@@ -6,7 +6,7 @@ use comity_core::MemberId;
 use crate::columns;
 use crate::database::{Connection, Database};
 use crate::error::StoreError;
-use crate::markings::HiddenMarkings;
+use crate::records::markings::HiddenMarkings;
 use crate::sql::query;
 
 /// Hides the copies of every originator.

@@ -8,7 +8,7 @@ use super::reasons::{self, ReasonOf};
 use crate::columns;
 use crate::database::Connection;
 use crate::error::StoreError;
-use crate::markings::{self, MarkedVersion};
+use crate::records::markings::{self, MarkedVersion};
 use crate::seal::Sealer;
 use crate::sql::query;
 

@@ -12,10 +12,11 @@ use crate::copies::replaced;
 use crate::database::{Connection, Database};
 use crate::erasure_journal::ErasureJournal;
 use crate::error::StoreError;
+use crate::known_restrictions;
+use crate::records::markings;
 use crate::restriction_lines::{Restriction, RestrictionLine};
 use crate::seal::Sealer;
 use crate::sql::{Row, query};
-use crate::{known_restrictions, markings};
 
 /// Recalls by partners, and the reasons why some copies may not be destroyed.
 #[derive(Debug, Clone)]

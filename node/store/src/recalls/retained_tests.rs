@@ -40,7 +40,7 @@ async fn answer_retained(test: &TestStore) {
 /// The numbers of the open version and of the closed ones.
 async fn kept(test: &TestStore) -> Option<(Option<u8>, Vec<u8>)> {
     let copy = test.store.received_recalls().retained().await.unwrap().pop()?;
-    let number = |it: &crate::markings::MarkedVersion| (1..9).find(|n| version(*n) == it.version).unwrap();
+    let number = |it: &crate::records::markings::MarkedVersion| (1..9).find(|n| version(*n) == it.version).unwrap();
     let mut closed = Vec::from_iter(copy.closed.iter().map(number));
     closed.sort_unstable();
     Some((copy.open.as_ref().map(number), closed))

@@ -7,7 +7,7 @@ use super::types::{RecordState, Revision, StoredRecord};
 use super::{lost_version, rows};
 use crate::database::Connection;
 use crate::error::StoreError;
-use crate::markings;
+use crate::records::markings;
 use crate::restriction_lines::{Restriction, RestrictionLine};
 use crate::seal::Sealer;
 use crate::sql::query;

@@ -11,7 +11,7 @@ use super::types::{RecordError, RecordState, Revision, StoredRecord};
 use super::{lost_version, raised_marking};
 use crate::database::Connection;
 use crate::erasure_journal::ErasureJournal;
-use crate::markings::{self, MarkedVersion};
+use crate::records::markings::{self, MarkedVersion};
 use crate::restriction_lines::{Restriction, RestrictionLine};
 use crate::seal::Sealer;
 use crate::{known_restrictions, shares, taken_back};

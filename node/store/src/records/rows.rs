@@ -13,9 +13,9 @@ use crate::columns::{self, sql_int, sql_limit};
 use crate::database::Connection;
 use crate::error::StoreError;
 use crate::outbox::lost_copies;
+use crate::records::sealed_title;
 use crate::request_id::{OF_KEY, RequestKind, keep_created};
 use crate::seal::{RecordKey, Sealer};
-use crate::sealed_title;
 use crate::shares::codec;
 use crate::sql::{Row, Value, insert_rows, query, select_in};
 

@@ -9,8 +9,8 @@ use comity_core::{Marking, RecordId, SpiffeId, Timestamp};
 use crate::boxed::boxed;
 use crate::columns;
 use crate::error::StoreError;
-use crate::markings;
 use crate::records::Records;
+use crate::records::markings;
 use crate::records::types::RecordState;
 use crate::sql::{Builder, Row, query};
 

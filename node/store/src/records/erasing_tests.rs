@@ -316,7 +316,7 @@ async fn an_upgrade_removes_the_names_from_notes_on_gaps_and_the_petitioners_wit
         note(NoteKind::Petitioner, record("FR", 2).to_string(), CANARY.as_bytes(), 4),
     ];
     test.store.notes().add(notes, None).await.unwrap();
-    test.tamper(include_str!("../migrations/0033_notes_without_names.sql")).await;
+    test.tamper(include_str!("../../migrations/0033_notes_without_names.sql")).await;
     let test = test.reopen().await;
     assert_eq!(count(&test.store, CANARY).await, 0);
     assert_eq!(count(&test.store, "KEPT").await, 3);

@@ -12,9 +12,9 @@ use crate::columns::{self, sql_int, sql_limit};
 use crate::copies::{Copies, StoredCopy};
 use crate::database::Database;
 use crate::error::StoreError;
+use crate::records::sealed_title::{TITLE, searched};
 use crate::records::{Records, StoredRecord};
 use crate::seal::Sealer;
-use crate::sealed_title::{TITLE, searched};
 use crate::sql::{Row, query};
 
 /// How many titles one statement reads.

@@ -6,7 +6,7 @@ use crate::columns;
 use crate::copies::{self, apply::marked_version};
 use crate::database::{Connection, Database};
 use crate::error::StoreError;
-use crate::markings::{self, MarkedVersion};
+use crate::records::markings::{self, MarkedVersion};
 use crate::records::rows;
 use crate::seal::Sealer;
 use crate::sql::query;
