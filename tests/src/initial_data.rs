@@ -5,8 +5,8 @@ use comity_core::records::document::Document;
 use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, RecordId, RecordKind, SpiffeId, Tier, Timestamp, VersionId};
 use comity_demo::federation::Federation;
-use comity_store::policies::NewPolicy;
 use comity_store::records::{NewRecord, NewShare, StoredShare};
+use comity_store::sharing::policies::NewPolicy;
 
 use crate::{Problem, stores};
 

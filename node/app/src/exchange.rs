@@ -27,8 +27,8 @@ use comity_core::messages::peer_problem::ExchangeProblem;
 use comity_core::messages::reason::Reason;
 use comity_core::{KnownSync, MemberId, Timestamp};
 use comity_store::NationalStore;
-use comity_store::outbox::{Lag, OutboxError};
 use comity_store::records::markings::HiddenMarkings;
+use comity_store::sharing::outbox::{Lag, OutboxError};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
 
 use crate::access_log::AccessLog;

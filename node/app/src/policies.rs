@@ -33,7 +33,7 @@ use comity_core::records::marking::equivalence::Equivalences;
 use comity_core::{FieldProblem, KnownSync, MemberId, SpiffeId, Timestamp};
 use comity_policy::{InvalidPolicy, PartnerPolicy, Policies as PolicySet};
 use comity_store::NationalStore;
-use comity_store::policies::{NewPolicy, PolicyVersion};
+use comity_store::sharing::policies::{NewPolicy, PolicyVersion};
 use tokio::sync::{OwnedMutexGuard, watch};
 
 use crate::action::ApprovalRequest;

@@ -1,7 +1,7 @@
 //! When this node's store was last restored, or replaced by an empty one.
 
 use comity_store::NationalStore;
-use comity_store::outbox::{Restored, ResumePoint};
+use comity_store::sharing::outbox::{Restored, ResumePoint};
 
 use crate::error::{AppError, InternalError};
 

@@ -14,8 +14,8 @@ use crate::error::StoreError;
 use crate::national::NationalStore;
 use crate::open_error::OpenError;
 use crate::records::erasing::Eraser;
-use crate::shares::table::Rows;
-use crate::shares::{self, Pair};
+use crate::sharing::shares::table::Rows;
+use crate::sharing::shares::{self, Pair};
 use crate::sql::query;
 use crate::{columns, repeated_erasures, taken_back};
 

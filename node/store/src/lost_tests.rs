@@ -5,11 +5,11 @@ use comity_core::values::canonical::Hex32;
 use comity_core::{RecordKind, VersionId};
 
 use super::*;
-use crate::outbox::{
-    Decided, DeliveryCandidate, HeldDecisions, HeldRecord, PartyAccess, PartyPosition, ReleasedChange, Restored,
-};
 use crate::recalls::RecallError;
 use crate::records::{LostVersion, NewRecord, NewShare, RecordError, Revision, StoredShare};
+use crate::sharing::outbox::{
+    Decided, DeliveryCandidate, HeldDecisions, HeldRecord, PartyAccess, PartyPosition, ReleasedChange, Restored,
+};
 use crate::test_store::{FEDERATION, TestStore, at, draft, member, open_copy, record, revision, version};
 
 /// Allows only what is shared. Returns what is released to the party: number, record, and whether the party may have it.
@@ -423,7 +423,11 @@ async fn a_copy_that_was_retained_before_a_loss_is_still_held() {
 }
 
 /// Selects the records whose rows a restore has paused.
-async fn paused(outbox: &crate::outbox::Outbox, party: MemberId, records: &BTreeSet<RecordId>) -> BTreeSet<RecordId> {
+async fn paused(
+    outbox: &crate::sharing::outbox::Outbox,
+    party: MemberId,
+    records: &BTreeSet<RecordId>,
+) -> BTreeSet<RecordId> {
     let rows = outbox.exceptions(party, records).await.unwrap();
     rows.into_iter().filter(|(_, row)| row.is_paused).map(|(record, _)| record).collect()
 }

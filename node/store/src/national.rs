@@ -19,7 +19,6 @@ use crate::copies::{Copies, unconfirmed};
 use crate::database::{Database, Dialect};
 use crate::erasure_journal::ErasureJournal;
 use crate::error::StoreError;
-use crate::expulsions::Expulsions;
 use crate::lease::{Lease, LeaseEnd};
 use crate::location::StoreLocation;
 use crate::lock::{Lock, create_private};
@@ -28,9 +27,6 @@ use crate::metadata::StoreMetadata;
 use crate::notes::{NoteStore, gap_notes};
 use crate::official::OfficialLists;
 use crate::open_error::{OpenError, RotationError};
-use crate::outbox::Outbox;
-use crate::party_groups::PartyGroups;
-use crate::policies::Policies;
 use crate::recalls::{Recalls, ReceivedRecalls, reasons};
 use crate::records::Records;
 use crate::records::erasing::Eraser;
@@ -41,13 +37,16 @@ use crate::records::titles::Titles;
 use crate::restored::RestoredFile;
 use crate::restrictions::Restrictions;
 use crate::seal::{KeyFile, Sealer};
+use crate::sharing::expulsions::Expulsions;
+use crate::sharing::outbox::Outbox;
+use crate::sharing::party_groups::PartyGroups;
+use crate::sharing::policies::Policies;
+use crate::sharing::shares;
 use crate::space::Space;
 use crate::ticks::Ticks;
 use crate::used_keys::UsedKeys;
 use crate::witness::Witness;
-use crate::{
-    approvals, identity, incremental_vacuum, repeated_erasures, rotation, schema, scratch, shares, taken_back,
-};
+use crate::{approvals, identity, incremental_vacuum, repeated_erasures, rotation, schema, scratch, taken_back};
 
 /// The national store. Clones share one store.
 #[derive(Debug, Clone)]

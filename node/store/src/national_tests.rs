@@ -4,7 +4,7 @@ use comity_testkit::{Need, PATIENCE, need, wait_until};
 
 use super::*;
 use crate::KeyFileError;
-use crate::policies::NewPolicy;
+use crate::sharing::policies::NewPolicy;
 use crate::test_store::{FEDERATION, TestStore, at, draft, member, open_copy, person, record};
 
 #[tokio::test]

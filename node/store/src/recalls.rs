@@ -26,10 +26,10 @@ use crate::columns::{self, sql_int, sql_limit};
 use crate::database::{Connection, Database};
 use crate::erasure_journal::ErasureJournal;
 use crate::error::StoreError;
-use crate::outbox::queue;
 use crate::records::{self, NewRecord, rows};
 use crate::seal::Sealer;
-use crate::shares;
+use crate::sharing::outbox::queue;
+use crate::sharing::shares;
 use crate::sql::{Row, query};
 use crate::{lost, taken_back};
 

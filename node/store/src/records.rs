@@ -42,8 +42,9 @@ use crate::error::StoreError;
 use crate::notes::{self, StoredNote};
 use crate::page::Page;
 use crate::seal::Sealer;
+use crate::sharing::shares;
 use crate::sql::{query, select_in};
-use crate::{shares, taken_back};
+use crate::taken_back;
 
 /// The most records that [`Records::list`] returns. Each can have half a megabyte.
 pub const LIST_MAX_ROWS: usize = 200;

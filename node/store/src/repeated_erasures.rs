@@ -8,7 +8,8 @@ use crate::erasure_journal::Lines;
 use crate::error::StoreError;
 use crate::recalls::{lost_holds, received};
 use crate::seal::Sealer;
-use crate::{shares, taken_back};
+use crate::sharing::shares;
+use crate::taken_back;
 
 /// Destroys partners' records, and takes own ones back. Returns how many own ones the database had not taken back.
 /// `restored` is the time of the restore, if people have worked since.

@@ -10,11 +10,11 @@ use crate::columns;
 use crate::database::Connection;
 use crate::erasure_journal::{ErasureJournal, Lines, TakenBack};
 use crate::error::StoreError;
-use crate::outbox::queue;
 use crate::records::lost_version;
 use crate::records::rows::{self, LostVersionState};
 use crate::seal::Sealer;
-use crate::shares::{self, Pair};
+use crate::sharing::outbox::queue;
+use crate::sharing::shares::{self, Pair};
 use crate::sql::{query, select_in};
 
 /// The name of the note that says how many bytes of the file the database has taken into account.

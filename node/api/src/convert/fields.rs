@@ -207,7 +207,7 @@ pub(crate) fn policy(view: PolicyView, whole: bool) -> v1::Policy {
 }
 
 /// A version that was in force, or clearances.
-pub(crate) fn policy_version(applied: comity_store::policies::PolicyVersion, whole: bool) -> v1::Policy {
+pub(crate) fn policy_version(applied: comity_store::sharing::policies::PolicyVersion, whole: bool) -> v1::Policy {
     policy(PolicyView { applied, ids: Vec::new(), ends: None }, whole)
 }
 

@@ -11,7 +11,7 @@ use comity_core::records::proposal::PublicPart;
 use comity_core::values::canonical;
 use comity_core::{MemberId, RecordId, SpiffeId};
 use comity_store::PAGE_MAX_ROWS;
-use comity_store::policies::PolicyVersion;
+use comity_store::sharing::policies::PolicyVersion;
 use serde_json::{Value, json};
 
 use crate::approvals::Approvals;

@@ -8,7 +8,7 @@ use comity_core::sharing::no_access::NoAccess;
 use comity_core::sharing::release::{Party, ReleaseLevel};
 use comity_core::{MemberId, RecordId};
 use comity_policy::{Delivery, DeliveryInputs, Level, PartyCopyState};
-use comity_store::outbox::DeliveryCandidate;
+use comity_store::sharing::outbox::DeliveryCandidate;
 
 use crate::error::{AppError, InternalError};
 use crate::exchange::Exchange;

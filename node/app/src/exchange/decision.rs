@@ -5,7 +5,7 @@ use comity_core::records::document::LinkTarget;
 use comity_core::sharing::no_access::NoAccess;
 use comity_core::sharing::view::Terms;
 use comity_policy::Delivery;
-use comity_store::outbox::{DeliveryCandidate, Numbered, PartyAccess};
+use comity_store::sharing::outbox::{DeliveryCandidate, Numbered, PartyAccess};
 
 use crate::policies::terms::shown;
 

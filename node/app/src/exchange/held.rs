@@ -9,8 +9,8 @@ use comity_core::sharing::view::{Change, DiscoverView, LinksView, PageItem, Page
 use comity_core::values::canonical;
 use comity_core::{FieldProblem, MemberId, RecordId, Timestamp, Violations};
 use comity_policy::{Delivery, HeldCopy, PartyCopyState};
-use comity_store::outbox::{DeliveryCandidate, HeldDecisions, HeldRecord, PartyAccess};
 use comity_store::records::StoredShare;
+use comity_store::sharing::outbox::{DeliveryCandidate, HeldDecisions, HeldRecord, PartyAccess};
 use ed25519_dalek::VerifyingKey;
 
 use crate::boxed::boxed;

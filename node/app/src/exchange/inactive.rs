@@ -4,7 +4,7 @@
 //! other changes stay queued until its readmission, because a retraction would tell it what has changed.
 
 use comity_core::sharing::release::Party;
-use comity_store::outbox::{Numbered, ReleasedChange};
+use comity_store::sharing::outbox::{Numbered, ReleasedChange};
 
 use crate::error::{AppError, InternalError};
 use crate::exchange::decision::{Released, denied};

@@ -8,7 +8,7 @@ use std::time::Duration;
 use comity_core::messages::peer_problem::ExchangeProblem;
 use comity_core::sharing::view::PAGE_MAX_ITEMS;
 use comity_core::{RecordId, Timestamp, VersionId};
-use comity_store::outbox::DeliveryCandidate;
+use comity_store::sharing::outbox::DeliveryCandidate;
 use tokio::sync::Semaphore;
 use tokio::time::Instant;
 

@@ -2,7 +2,7 @@
 
 use comity_core::{MemberId, RecordId};
 use comity_store::StoreError;
-use comity_store::outbox::{DeliveryCandidate, Outbox};
+use comity_store::sharing::outbox::{DeliveryCandidate, Outbox};
 use tokio::task::JoinHandle;
 
 /// INVARIANT: it gives the rows that are queued now. Whether they were read ahead depends on hidden rows, so older rows

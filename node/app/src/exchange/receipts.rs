@@ -3,7 +3,7 @@
 use comity_core::sharing::view::verify_receipt;
 use comity_core::signatures::dsse::Envelope;
 use comity_core::{FieldProblem, MemberId, Violations};
-use comity_store::outbox::{OutboxError, Receipt};
+use comity_store::sharing::outbox::{OutboxError, Receipt};
 
 use crate::error::{AppError, InternalError};
 use crate::exchange::receive::REFUSED_MAX;

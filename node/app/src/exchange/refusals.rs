@@ -3,7 +3,7 @@
 
 use comity_core::MemberId;
 use comity_core::audit::access::AccessedResource;
-use comity_store::outbox::DeliveryCandidate;
+use comity_store::sharing::outbox::DeliveryCandidate;
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};

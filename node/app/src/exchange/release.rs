@@ -18,7 +18,7 @@ use comity_core::signatures::merkle;
 use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, RecordId};
 use comity_policy::Delivery;
-use comity_store::outbox::{Decided, DeliveryCandidate, ReleasedChange};
+use comity_store::sharing::outbox::{Decided, DeliveryCandidate, ReleasedChange};
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};

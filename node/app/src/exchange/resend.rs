@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use comity_core::RecordId;
 use comity_core::sharing::release::Party;
-use comity_store::outbox::{DeliveryCandidate, Numbered, ReleasedChange};
+use comity_store::sharing::outbox::{DeliveryCandidate, Numbered, ReleasedChange};
 
 use crate::error::{AppError, InternalError};
 use crate::exchange::decision::{Decision, Released, denied};

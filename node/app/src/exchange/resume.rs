@@ -2,7 +2,7 @@
 //! and sharing decisions that the partner still has.
 
 use comity_core::{FieldProblem, MemberId, Violations};
-use comity_store::outbox::{PartyPosition, Restored, ResumePoint};
+use comity_store::sharing::outbox::{PartyPosition, Restored, ResumePoint};
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};

@@ -12,7 +12,7 @@ use comity_core::records::document::LinkTarget;
 use comity_core::values::canonical;
 use comity_core::{RecordId, RecordKind};
 use comity_store::notes::NoteKind;
-use comity_store::outbox::DeliveryCandidate;
+use comity_store::sharing::outbox::DeliveryCandidate;
 use serde::{Deserialize, Serialize};
 
 use crate::error::{AppError, InternalError};

@@ -8,8 +8,8 @@ use comity_core::sharing::obstacle::Obstacle;
 use comity_core::sharing::release::{Party, ReleaseLevel};
 use comity_core::{RecordId, RecordKind, SpiffeId};
 use comity_policy::{Delivery, DeliveryInputs};
-use comity_store::outbox::DeliveryCandidate;
 use comity_store::records::markings::MarkedVersion;
+use comity_store::sharing::outbox::DeliveryCandidate;
 
 use crate::error::{AppError, InternalError};
 use crate::policies::Policies;

@@ -10,7 +10,7 @@ use comity_policy::{
     Comparison, Delivery, DeliveryInputs, Explanation, Level, PartyCopyState, Permission, Policies as PolicySet, Step,
     compare, deliver, ends_pause_of_restore,
 };
-use comity_store::outbox::DeliveryCandidate;
+use comity_store::sharing::outbox::DeliveryCandidate;
 
 use crate::error::AppError;
 use crate::policies::Policies;

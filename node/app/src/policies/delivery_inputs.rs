@@ -6,7 +6,7 @@ use comity_core::sharing::release::{Party, PartyStatus};
 use comity_core::sharing::share_row::ShareRow;
 use comity_core::{MemberId, RecordId};
 use comity_policy::{DeliveryInputs, HeldCopy, Loss, LostCopy, PartyCopyState, Pauses, ShareState};
-use comity_store::outbox::{DeliveryCandidate, LastItem, ResumePoint};
+use comity_store::sharing::outbox::{DeliveryCandidate, LastItem, ResumePoint};
 
 use crate::error::{AppError, InternalError};
 use crate::policies::Policies;

@@ -8,7 +8,7 @@ use comity_core::sharing::obstacle::Obstacle;
 use comity_core::sharing::release::ReleaseLevel;
 use comity_core::testing::member;
 use comity_core::{RecordId, RecordKind, SpiffeId, Timestamp};
-use comity_store::outbox::{PartyPosition, Restored};
+use comity_store::sharing::outbox::{PartyPosition, Restored};
 use serde_json::json;
 
 use crate::Decided;

@@ -9,7 +9,7 @@ use comity_core::members::roster::{MemberState, MemberStatus};
 use comity_core::signatures::dsse::PublicKey;
 use comity_core::values::canonical;
 use comity_core::{MemberId, Timestamp};
-use comity_store::expulsions::MEMBERSHIPS;
+use comity_store::sharing::expulsions::MEMBERSHIPS;
 use serde::{Deserialize, Serialize};
 
 use crate::boxed::boxed;

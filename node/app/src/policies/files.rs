@@ -10,7 +10,7 @@ use comity_core::MemberId;
 use comity_core::records::clearance::People;
 use comity_policy::{PartnerPolicy, Policies as PolicySet};
 use comity_store::NationalStore;
-use comity_store::policies::PolicyVersion;
+use comity_store::sharing::policies::PolicyVersion;
 use comity_system::file;
 
 use crate::boxed::boxed;

@@ -9,7 +9,7 @@ use comity_core::members::party_group::{GroupName, PartyGroup};
 use comity_core::messages::warning::Warning;
 use comity_core::values::canonical::Hex32;
 use comity_core::{FieldProblem, MemberId, Violations, sha256};
-use comity_store::party_groups::StoredGroup;
+use comity_store::sharing::party_groups::StoredGroup;
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};

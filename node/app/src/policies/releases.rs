@@ -11,8 +11,8 @@ use comity_core::sharing::release::{Party, PartyStatus, ReleaseLevel, Share};
 use comity_core::sharing::release_preview::ReleasePreview;
 use comity_core::{MemberId, RecordId, SpiffeId};
 use comity_policy::{Delivery, DeliveryInputs, Explanation, deliver, gains_by_share};
-use comity_store::outbox::DeliveryCandidate;
 use comity_store::records::StoredRecord;
+use comity_store::sharing::outbox::DeliveryCandidate;
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};

@@ -8,7 +8,7 @@ use comity_core::members::party_group::{Expansion, GroupName, PartyGroup, PartyO
 use comity_core::sharing::policy_preview::{GainedRecord, GainedRecords, PolicyPreview};
 use comity_core::{FieldProblem, MemberId, SpiffeId, Violations, counted};
 use comity_policy::{Fault, PartnerPolicy};
-use comity_store::policies::PolicyVersion;
+use comity_store::sharing::policies::PolicyVersion;
 
 use crate::action::ApprovalRequest;
 use crate::boxed::boxed;

@@ -6,8 +6,8 @@ use comity_core::records::document::LinkTarget;
 use comity_core::sharing::release::Share;
 use comity_core::sharing::view::Terms;
 use comity_core::values::canonical::{self, Hex32};
-use comity_store::outbox::LastItem;
 use comity_store::records::StoredShare;
+use comity_store::sharing::outbox::LastItem;
 
 /// Up to so many links, every choice of them is tried to recognise a digest.
 const CHOICE_LINKS_MAX: usize = 8;

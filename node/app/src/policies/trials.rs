@@ -12,7 +12,7 @@ use comity_policy::{
     Cap, CaseOutcome, Cases, Change, Comparison, DeliveryInputs, InvalidPolicy, PartnerPolicy, Policies as PolicySet,
     When,
 };
-use comity_store::outbox::DeliveryCandidate;
+use comity_store::sharing::outbox::DeliveryCandidate;
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};

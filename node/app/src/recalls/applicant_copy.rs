@@ -2,7 +2,7 @@
 
 use comity_core::sharing::dossier::Addressee;
 use comity_core::{Marking, RecordId, RecordKind, SpiffeId, Timestamp, VersionId};
-use comity_store::outbox::Release;
+use comity_store::sharing::outbox::Release;
 use serde_json::{Value, json};
 
 use crate::boxed::boxed;

@@ -15,7 +15,7 @@ use comity_core::sharing::view::{Change, PageItem, Terms};
 use comity_core::testing::{member, proposal_id};
 use comity_core::values::canonical;
 use comity_core::{RecordId, RecordKind, SpiffeId};
-use comity_store::outbox::{HeldDecisions, HeldRecord, PartyAccess};
+use comity_store::sharing::outbox::{HeldDecisions, HeldRecord, PartyAccess};
 use serde_json::json;
 
 use crate::Decided;

@@ -11,7 +11,7 @@ use comity_core::sharing::view::{Change, DiscoverView, PageItem, Terms, ViewName
 use comity_core::testing::member;
 use comity_core::values::canonical;
 use comity_core::{MemberId, RecordId, RecordKind, SpiffeId, VersionId};
-use comity_store::outbox::{PartyPosition, Restored};
+use comity_store::sharing::outbox::{PartyPosition, Restored};
 use serde_json::{Value, json};
 
 use crate::Decided;

@@ -6,8 +6,8 @@ use comity_core::messages::reason::Reason;
 use comity_core::sharing::holder::{Holder, HolderState};
 use comity_core::{Marking, MemberId, RecordId, SpiffeId, Timestamp};
 use comity_policy::Delivery;
-use comity_store::outbox::SentCopy;
 use comity_store::records::StoredRecord;
+use comity_store::sharing::outbox::SentCopy;
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};

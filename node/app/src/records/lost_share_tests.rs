@@ -7,7 +7,7 @@ use comity_core::sharing::holder::AfterRestore;
 use comity_core::sharing::release::ReleaseLevel;
 use comity_core::testing::member;
 use comity_core::{RecordId, Timestamp};
-use comity_store::outbox::{HeldRecord, PartyAccess};
+use comity_store::sharing::outbox::{HeldRecord, PartyAccess};
 
 use super::lost_version_tests::{
     cautions, copy_as_a_lead, de, first_call, later_copy, report, request_grant, request_share, situations,

@@ -11,7 +11,7 @@ use comity_core::sharing::obstacle::Obstacle;
 use comity_core::sharing::release::ReleaseLevel;
 use comity_core::testing::member;
 use comity_core::{MemberId, RecordId, RecordKind, Timestamp, VersionId};
-use comity_store::outbox::{HeldDecisions, HeldRecord, PartyAccess, PartyPosition, Restored};
+use comity_store::sharing::outbox::{HeldDecisions, HeldRecord, PartyAccess, PartyPosition, Restored};
 use serde_json::json;
 
 use crate::Decided;

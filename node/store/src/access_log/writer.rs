@@ -211,7 +211,7 @@ impl Batch {
                         .await?;
                     // INVARIANT: after a declared loss, no received copy is shown until its originator has confirmed it.
                     unconfirmed::hide_all(connection).await?;
-                    crate::policies::unconfirm_all(connection).await?;
+                    crate::sharing::policies::unconfirm_all(connection).await?;
                 }
                 DeclaredChange::Archive(segment) => segments::prune(connection, segment, n).await?,
             }

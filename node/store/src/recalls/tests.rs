@@ -3,8 +3,8 @@ use comity_core::sharing::release::ReleaseLevel;
 use comity_testkit::wait_until;
 
 use super::*;
-use crate::outbox::{Decided, PartyAccess};
 use crate::records::RecordError;
+use crate::sharing::outbox::{Decided, PartyAccess};
 use crate::test_store::{TestStore, at, draft, member, open_copy, person, record, version};
 
 fn recall(n: u8, about: RecordId) -> NewRecord {

@@ -10,8 +10,8 @@ use crate::columns;
 use crate::database::Connection;
 use crate::error::StoreError;
 use crate::seal::Sealer;
-use crate::shares::codec::KEPT;
-use crate::shares::table::pair_of;
+use crate::sharing::shares::codec::KEPT;
+use crate::sharing::shares::table::pair_of;
 use crate::sql::{Row, select_in};
 
 /// The kept terms of one record.

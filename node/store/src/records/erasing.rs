@@ -20,12 +20,13 @@ use crate::erasure_journal::ErasureJournal;
 use crate::error::StoreError;
 use crate::notes::{self, ErasedBy, NoteKind, StoredNote};
 use crate::open_error::OpenError;
-use crate::outbox::queue;
 use crate::records::{RecordError, Revision, rows};
 use crate::request_id::{self, ANSWER, NEVER_DELETED};
 use crate::seal::Sealer;
+use crate::sharing::outbox::queue;
+use crate::sharing::shares;
 use crate::sql::{query, select_in};
-use crate::{approvals, recalls, shares};
+use crate::{approvals, recalls};
 
 /// Erases own records, and knows which are erased.
 #[derive(Debug, Clone)]

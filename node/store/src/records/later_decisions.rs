@@ -7,8 +7,8 @@ use super::types::{NewShare, RecordError};
 use crate::database::Connection;
 use crate::error::StoreError;
 use crate::seal::Sealer;
-use crate::shares::Pair;
-use crate::shares::table::Rows;
+use crate::sharing::shares::Pair;
+use crate::sharing::shares::table::Rows;
 
 /// A decision that an earlier request must not undo.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

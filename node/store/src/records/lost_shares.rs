@@ -10,8 +10,8 @@ use crate::columns;
 use crate::database::Connection;
 use crate::error::StoreError;
 use crate::seal::Sealer;
-use crate::shares::codec::PURPOSE;
-use crate::shares::table::pair_of;
+use crate::sharing::shares::codec::PURPOSE;
+use crate::sharing::shares::table::pair_of;
 use crate::sql::query;
 
 pub(crate) const ALL: &str = "SELECT s.record, s.party FROM share s WHERE s.reported_version IS NOT NULL

@@ -14,7 +14,8 @@ use crate::erasure_journal::ErasureJournal;
 use crate::records::markings::{self, MarkedVersion};
 use crate::restriction_lines::{Restriction, RestrictionLine};
 use crate::seal::Sealer;
-use crate::{known_restrictions, shares, taken_back};
+use crate::sharing::shares;
+use crate::{known_restrictions, taken_back};
 
 /// How a new version comes about. The default is a save that ends all shares.
 #[derive(Debug, Default)]

@@ -12,11 +12,11 @@ use super::types::{LostVersion, NewRecord, RecordError, RecordState, Revision, S
 use crate::columns::{self, sql_int, sql_limit};
 use crate::database::Connection;
 use crate::error::StoreError;
-use crate::outbox::lost_copies;
 use crate::records::sealed_title;
 use crate::request_id::{OF_KEY, RequestKind, keep_created};
 use crate::seal::{RecordKey, Sealer};
-use crate::shares::codec;
+use crate::sharing::outbox::lost_copies;
+use crate::sharing::shares::codec;
 use crate::sql::{Row, Value, insert_rows, query, select_in};
 
 const DOCUMENT: &str = "document";

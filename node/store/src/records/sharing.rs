@@ -11,16 +11,17 @@ use crate::boxed::boxed;
 use crate::database::Connection;
 use crate::erasure_journal::ErasureJournal;
 use crate::error::StoreError;
-use crate::outbox::refused;
 use crate::records::later_decisions::{self, LaterDecision};
 use crate::records::rows::{self, LostVersionState};
 use crate::records::types::{NewRecord, NewShare, RecordError, RecordState};
 use crate::records::{Records, insert, lost_version};
 use crate::seal::Sealer;
-use crate::shares::Pair;
-use crate::shares::table::pair_of;
+use crate::sharing::outbox::refused;
+use crate::sharing::shares;
+use crate::sharing::shares::Pair;
+use crate::sharing::shares::table::pair_of;
 use crate::sql::query;
-use crate::{columns, shares, taken_back};
+use crate::{columns, taken_back};
 
 pub(crate) const CAPPED: &str = "SELECT record, party, cap_number FROM share WHERE cap_number IS NOT NULL";
 

@@ -2,7 +2,7 @@ use comity_core::sharing::release::ReleaseLevel;
 use comity_core::sharing::view::Views;
 
 use super::*;
-use crate::outbox::{Decided, PartyAccess, ReleasedChange};
+use crate::sharing::outbox::{Decided, PartyAccess, ReleasedChange};
 use crate::test_store::{TestStore, at, draft, member, proposal, record, revision, version};
 
 fn shown(id: RecordId, of: u8, parties: &[MemberId], second: i64) -> NewShare {

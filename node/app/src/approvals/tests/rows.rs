@@ -11,7 +11,7 @@ use comity_core::testing::member;
 use comity_core::values::canonical::{self, Hex32};
 use comity_core::values::code::Code as _;
 use comity_core::{RecordId, RecordKind, Tier};
-use comity_store::outbox::{HeldDecisions, HeldRecord, PartyAccess};
+use comity_store::sharing::outbox::{HeldDecisions, HeldRecord, PartyAccess};
 use serde_json::json;
 
 use crate::action::ApprovalRequest;

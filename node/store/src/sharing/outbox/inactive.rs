@@ -9,7 +9,7 @@ use super::types::Numbered;
 use crate::boxed::boxed;
 use crate::columns::{self, sql_limit};
 use crate::error::StoreError;
-use crate::shares;
+use crate::sharing::shares;
 use crate::sql::query;
 
 /// The records whose last item is no certain retraction, and that people took back. Also those whose last item was

@@ -9,7 +9,7 @@ use super::*;
 use crate::notes::{NoteKind, StoredNote};
 use crate::schema::{self, LAST_WITHOUT_SHARE};
 use crate::seal::KeyFile;
-use crate::shares::table;
+use crate::sharing::shares::table;
 use crate::test_store::{TestStore, at, draft, member, record};
 use crate::{NationalStore, StoreLocation, identity};
 

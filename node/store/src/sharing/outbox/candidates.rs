@@ -9,11 +9,11 @@ use comity_core::{MemberId, RecordId};
 use crate::columns::{self, sql_limit};
 use crate::database::Connection;
 use crate::error::StoreError;
-use crate::outbox::markings::Markings;
-use crate::outbox::types::{DeliveryCandidate, SealedDocuments};
 use crate::records::rows::VIEWS;
 use crate::seal::Sealer;
-use crate::shares::{codec, table};
+use crate::sharing::outbox::markings::Markings;
+use crate::sharing::outbox::types::{DeliveryCandidate, SealedDocuments};
+use crate::sharing::shares::{codec, table};
 use crate::sql::{Row, query, select_in};
 
 /// Selects the data for a decision about record `r`, which may be shared on the terms `s`. The documents are NULL if they are not needed

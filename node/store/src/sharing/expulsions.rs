@@ -7,8 +7,9 @@ use crate::boxed::boxed;
 use crate::database::Database;
 use crate::error::StoreError;
 use crate::seal::Sealer;
+use crate::sharing::{policies, shares};
 use crate::sql::query;
-use crate::{columns, metadata, policies, shares};
+use crate::{columns, metadata};
 
 /// The name of the note with the memberships that the node has last seen in the roster.
 pub const MEMBERSHIPS: &str = "memberships";

@@ -12,11 +12,11 @@ use crate::boxed::boxed;
 use crate::columns::{self, sql_int, sql_limit};
 use crate::database::Connection;
 use crate::error::StoreError;
-use crate::outbox::handle::Outbox;
-use crate::outbox::queue;
 use crate::records::markings::HiddenMarkings;
 use crate::seal::Sealer;
-use crate::shares;
+use crate::sharing::outbox::handle::Outbox;
+use crate::sharing::outbox::queue;
+use crate::sharing::shares;
 use crate::sql::{query, select_in};
 
 /// Takes an id and a limit. `UNION ALL` and the expression `record || ''` make both databases use the small partial

@@ -10,7 +10,7 @@ use super::handle::Outbox;
 use crate::boxed::boxed;
 use crate::database::Connection;
 use crate::error::StoreError;
-use crate::shares::{self, table::pair_of};
+use crate::sharing::shares::{self, table::pair_of};
 use crate::sql::{query, select_in};
 
 /// The reported copies of lost versions that no later item has replaced or retracted.

@@ -1,8 +1,8 @@
 //! The type `Outbox`. Its methods are in the files beside this one.
 
 use crate::database::Database;
-use crate::outbox::markings::Markings;
 use crate::seal::Sealer;
+use crate::sharing::outbox::markings::Markings;
 
 /// The outboxes of all partners.
 #[derive(Debug, Clone)]

@@ -7,12 +7,12 @@ use crate::boxed::boxed;
 use crate::columns::{self, sql_int};
 use crate::database::Connection;
 use crate::error::StoreError;
-use crate::outbox::handle::Outbox;
-use crate::outbox::held;
-use crate::outbox::restore_pause::{self, Restored};
-use crate::outbox::types::{HeldDecisions, HeldRecord};
-use crate::outbox::{holders, queue};
 use crate::seal::Sealer;
+use crate::sharing::outbox::handle::Outbox;
+use crate::sharing::outbox::held;
+use crate::sharing::outbox::restore_pause::{self, Restored};
+use crate::sharing::outbox::types::{HeldDecisions, HeldRecord};
+use crate::sharing::outbox::{holders, queue};
 use crate::sql::query;
 
 /// The point from which a party's numbers continue, although this store did not give the numbers before it.

@@ -7,7 +7,7 @@ use comity_core::{MemberId, RecordId, Timestamp};
 use crate::columns;
 use crate::database::Connection;
 use crate::error::StoreError;
-use crate::shares::table::pair_of;
+use crate::sharing::shares::table::pair_of;
 use crate::sql::{Row, insert_rows, query, select_in};
 
 /// Queues each record for its party.

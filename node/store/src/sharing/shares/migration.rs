@@ -19,8 +19,8 @@ use crate::columns::{self, sql_limit};
 use crate::database::{Connection, Database};
 use crate::error::StoreError;
 use crate::notes;
-use crate::outbox::queue;
 use crate::seal::Sealer;
+use crate::sharing::outbox::queue;
 use crate::sql::{Row, query, select_in};
 
 /// The name of the entry in `store_note` that says that this has not finished.

@@ -15,8 +15,8 @@ use self::table::Rows;
 use crate::columns;
 use crate::database::Connection;
 use crate::error::StoreError;
-use crate::outbox::queue;
 use crate::seal::Sealer;
+use crate::sharing::outbox::queue;
 use crate::sql::{query, select_in};
 
 /// An own record and a party.

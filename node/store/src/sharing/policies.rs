@@ -7,8 +7,8 @@ use crate::boxed::boxed;
 use crate::columns::{self, sql_int, sql_limit};
 use crate::database::{Connection, Database};
 use crate::error::StoreError;
-use crate::outbox::queue;
-use crate::party_groups::{self, StoredGroup};
+use crate::sharing::outbox::queue;
+use crate::sharing::party_groups::{self, StoredGroup};
 use crate::sql::{Row, query, select_in};
 
 #[derive(Debug, Clone)]

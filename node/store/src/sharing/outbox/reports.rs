@@ -15,8 +15,8 @@ use crate::records::lost_version;
 use crate::records::rows::{self, LostVersionState};
 use crate::records::types::RecordState;
 use crate::seal::Sealer;
-use crate::shares;
-use crate::shares::table::Rows;
+use crate::sharing::shares;
+use crate::sharing::shares::table::Rows;
 use crate::sql::select_in;
 
 /// Notes the copies of the records that this store has, and queues those whose version or share it has lost.
