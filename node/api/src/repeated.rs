@@ -7,7 +7,7 @@ use comity_app::{AnsweredBefore, AppError, ApprovalRequest, ApprovalView, AskedS
 use comity_core::approvals::approval::LeftOut;
 use comity_core::values::canonical::Hex32;
 use comity_core::{FieldProblem, SpiffeId};
-use comity_store::request_id::RequestId;
+use comity_store::approvals::request_id::RequestId;
 use tonic::{Request, Status};
 
 use crate::caller::{AccessScope, Caller, context};

@@ -14,7 +14,7 @@ use comity_core::records::clearance::People;
 use comity_core::records::marking::equivalence::Equivalences;
 use comity_core::{KnownSync, SpiffeId, Timestamp};
 use comity_policy::Policies as PolicySet;
-use comity_store::request_id::RequestKind;
+use comity_store::approvals::request_id::RequestKind;
 use comity_store::{NationalStore, RotationError};
 use tokio::sync::watch;
 

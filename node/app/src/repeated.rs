@@ -8,8 +8,8 @@ use std::time::Duration;
 use comity_core::messages::reason::Reason;
 use comity_core::values::canonical::Hex32;
 use comity_core::{SpiffeId, Timestamp};
-use comity_store::answered::{AnsweredCall, AnsweredCalls, RequestLock};
-use comity_store::request_id::{RequestId, RequestKind};
+use comity_store::approvals::answered::{AnsweredCall, AnsweredCalls, RequestLock};
+use comity_store::approvals::request_id::{RequestId, RequestKind};
 use comity_store::{NationalStore, StoreError};
 
 use crate::error::{AppError, InternalError};

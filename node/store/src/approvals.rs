@@ -4,10 +4,13 @@
 //! out. Carrying out an action twice has the same effect as once. So if a crash interrupts one, it becomes `pending` again when the store
 //! is opened, and a second approval completes it.
 
+pub mod answered;
 pub(crate) mod erasing;
 mod items;
 mod listing;
 mod outcome;
+pub mod request_id;
+pub mod ticks;
 mod types;
 mod unsettled;
 
@@ -21,13 +24,13 @@ pub use types::{
     Approval, ApprovalError, ApprovalSignature, ApprovalState, InvalidApprovalState, ItemResult, NewApproval,
 };
 
+use crate::approvals::request_id::{RequestId, RequestKind};
 use crate::boxed::boxed;
 use crate::columns::{self, sql_limit};
 use crate::database::{Connection, Database};
 use crate::error::StoreError;
 use crate::notes::{self, StoredNote};
 use crate::records::{rows, tabling};
-use crate::request_id::{self, RequestId, RequestKind};
 use crate::seal::{RecordKey, Sealer};
 use crate::sql::{Row, query};
 

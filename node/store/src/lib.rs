@@ -13,7 +13,6 @@
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 pub mod access_log;
-pub mod answered;
 pub mod approvals;
 pub mod copies;
 pub mod lost;
@@ -24,11 +23,9 @@ pub mod recalls;
 pub mod records;
 mod rehearsal;
 mod repeated_erasures;
-pub mod request_id;
 pub mod restriction_lines;
 pub mod restrictions;
 pub mod sharing;
-pub mod ticks;
 pub mod used_keys;
 pub mod witness;
 
@@ -77,8 +74,8 @@ mod test_store;
 pub mod write_faults;
 
 pub use access_log::{AccessLog, AccessLogError};
-pub use answered::AnsweredCalls;
 pub use approvals::Approvals;
+pub use approvals::answered::AnsweredCalls;
 pub use columns::PAGE_MAX_ROWS;
 pub use contents::{Contents, contents};
 pub use copies::Copies;

@@ -12,8 +12,9 @@ use sqlx::postgres::PgConnectOptions;
 use tokio::sync::watch;
 
 use crate::access_log::AccessLog;
-use crate::answered::AnsweredCalls;
 use crate::approvals::Approvals;
+use crate::approvals::answered::AnsweredCalls;
+use crate::approvals::ticks::Ticks;
 use crate::boxed::boxed;
 use crate::copies::{Copies, unconfirmed};
 use crate::database::{Database, Dialect};
@@ -43,7 +44,6 @@ use crate::sharing::party_groups::PartyGroups;
 use crate::sharing::policies::Policies;
 use crate::sharing::shares;
 use crate::space::Space;
-use crate::ticks::Ticks;
 use crate::used_keys::UsedKeys;
 use crate::witness::Witness;
 use crate::{approvals, identity, incremental_vacuum, repeated_erasures, rotation, schema, scratch, taken_back};

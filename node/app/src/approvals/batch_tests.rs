@@ -12,8 +12,8 @@ use comity_core::values::canonical::Hex32;
 use comity_core::values::code::Code as _;
 use comity_core::{FieldProblem, RecordId, RecordKind, SpiffeId};
 use comity_store::approvals::ApprovalState;
+use comity_store::approvals::request_id::RequestId;
 use comity_store::records::RecordState;
-use comity_store::request_id::RequestId;
 
 use super::*;
 use crate::approvals::batch_items::{ItemQuery, ItemView};

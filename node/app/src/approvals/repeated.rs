@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::future::Future;
 
 use comity_core::approvals::approval::{ApprovalId, LeftOut};
-use comity_store::request_id::{RequestId, RequestKind};
+use comity_store::approvals::request_id::{RequestId, RequestKind};
 
 use crate::action::{ApprovalRequest, Author};
 use crate::approvals::Approvals;

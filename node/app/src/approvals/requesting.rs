@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use comity_core::approvals::action::{Action, BatchAction};
 use comity_core::messages::reason::Reason;
 use comity_core::{SpiffeId, Timestamp};
+use comity_store::approvals::request_id::RequestId;
 use comity_store::approvals::{Approval, ApprovalState, NewApproval};
-use comity_store::request_id::RequestId;
 
 use crate::action::{ApprovalRequest, Author};
 use crate::approvals::keys::RequestKey;

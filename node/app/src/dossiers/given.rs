@@ -13,10 +13,10 @@ use comity_core::values::canonical::{self, Hex32};
 use comity_core::{Marking, RecordId, SpiffeId, Timestamp, VersionId, sha256};
 use comity_dossier::{Change, Given, named_entries};
 use comity_store::approvals::Approval;
+use comity_store::approvals::ticks::Ticked;
 use comity_store::notes::NoteKind;
 use comity_store::records::markings::MarkedVersion;
 use comity_store::restriction_lines::{GivenDossier, Restriction};
-use comity_store::ticks::Ticked;
 use serde::{Deserialize, Serialize};
 
 use crate::boxed::boxed;

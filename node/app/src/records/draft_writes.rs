@@ -11,8 +11,8 @@ use comity_core::records::proposal::Proposal;
 use comity_core::values::canonical::Hex32;
 use comity_core::{FieldProblem, RecordId, RecordKind, SpiffeId, VersionId, Violations};
 use comity_store::StoreError;
+use comity_store::approvals::request_id::{OF_KEY, RequestId, RequestKind};
 use comity_store::records::{NewRecord, Revision};
-use comity_store::request_id::{OF_KEY, RequestId, RequestKind};
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};

@@ -3,8 +3,8 @@
 use comity_core::messages::reason::Reason;
 use comity_core::records::document::Document;
 use comity_core::{FieldProblem, RecordId, RecordKind, SpiffeId, VersionId, Violations};
+use comity_store::approvals::request_id::{RequestId, RequestKind};
 use comity_store::records::{NewRecord, RecordState, Revision, StoredRecord};
-use comity_store::request_id::{RequestId, RequestKind};
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};

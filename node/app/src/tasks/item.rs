@@ -7,7 +7,7 @@ use comity_core::list::{EntryId, ListState};
 use comity_core::messages::task::{Deadline, TaskKind};
 use comity_core::values::canonical::Hex32;
 use comity_core::{Marking, RecordId};
-use comity_store::ticks::Ticked;
+use comity_store::approvals::ticks::Ticked;
 
 use crate::approvals::view::Undecided;
 

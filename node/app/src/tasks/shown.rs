@@ -9,7 +9,7 @@ use comity_core::messages::task::{Deadline, TaskKind};
 use comity_core::values::canonical::Hex32;
 use comity_core::values::code::Code as _;
 use comity_core::{Marking, RecordId, SpiffeId, Timestamp};
-use comity_store::ticks::Ticked;
+use comity_store::approvals::ticks::Ticked;
 use serde::{Deserialize, Serialize};
 
 use crate::approvals::view::ApprovalView;

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::messages::task::Tick;
 use comity_core::{FieldProblem, SpiffeId, Violations};
-use comity_store::ticks::Ticked;
+use comity_store::approvals::ticks::Ticked;
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};

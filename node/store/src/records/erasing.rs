@@ -13,6 +13,7 @@ use comity_core::sharing::share_row::ShareEvent;
 use comity_core::values::canonical::{self, Hex32};
 use comity_core::{RecordId, SpiffeId, Timestamp, VersionId};
 
+use crate::approvals::request_id::{self, ANSWER, NEVER_DELETED};
 use crate::boxed::boxed;
 use crate::columns;
 use crate::database::{Connection, Database, Dialect};
@@ -21,7 +22,6 @@ use crate::error::StoreError;
 use crate::notes::{self, ErasedBy, NoteKind, StoredNote};
 use crate::open_error::OpenError;
 use crate::records::{RecordError, Revision, rows};
-use crate::request_id::{self, ANSWER, NEVER_DELETED};
 use crate::seal::Sealer;
 use crate::sharing::outbox::queue;
 use crate::sharing::shares;

@@ -7,12 +7,12 @@ use serde_json::json;
 
 use super::*;
 use crate::NationalStore;
-use crate::answered::AnsweredCall;
+use crate::approvals::answered::AnsweredCall;
+use crate::approvals::request_id::{RequestId, RequestKind};
 use crate::approvals::{ApprovalError, ItemResult, NewApproval};
 use crate::notes::StoredNote;
 use crate::notes::gap_notes::GapNote;
 use crate::records::{NewRecord, NewShare, StoredShare};
-use crate::request_id::{RequestId, RequestKind};
 use crate::test_store::{
     FEDERATION, TestStore, at, draft, member, open_copy, person, proposal, record, revision, version,
 };

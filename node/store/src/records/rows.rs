@@ -9,11 +9,11 @@ use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 
 use super::types::{LostVersion, NewRecord, RecordError, RecordState, Revision, StoredRecord, VersionInfo};
+use crate::approvals::request_id::{OF_KEY, RequestKind, keep_created};
 use crate::columns::{self, sql_int, sql_limit};
 use crate::database::Connection;
 use crate::error::StoreError;
 use crate::records::sealed_title;
-use crate::request_id::{OF_KEY, RequestKind, keep_created};
 use crate::seal::{RecordKey, Sealer};
 use crate::sharing::outbox::lost_copies;
 use crate::sharing::shares::codec;

@@ -9,8 +9,8 @@ use comity_core::sharing::share_row::StoredShare;
 use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, RecordId, SpiffeId, Timestamp, VersionId};
 
+use crate::approvals::request_id::RequestId;
 use crate::error::StoreError;
-use crate::request_id::RequestId;
 
 /// The state of a record for its own member. The agreed list knows what happened to a tabled proposal.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]

@@ -8,11 +8,11 @@ use comity_core::values::canonical::Hex32;
 use comity_core::{SpiffeId, Timestamp};
 use tokio::sync::Notify;
 
+use crate::approvals::request_id::{self, ANSWER, DIGEST, RequestKind};
 use crate::boxed::boxed;
 use crate::columns;
 use crate::database::Database;
 use crate::error::StoreError;
-use crate::request_id::{self, ANSWER, DIGEST, RequestKind};
 use crate::seal::Sealer;
 use crate::sql::query;
 
@@ -136,8 +136,8 @@ mod tests {
     use std::time::Duration;
 
     use super::*;
+    use crate::approvals::request_id::RequestId;
     use crate::records::NewRecord;
-    use crate::request_id::RequestId;
     use crate::test_store::{TestStore, at, draft, person};
 
     fn call(answer: &str) -> AnsweredCall {
