@@ -24,9 +24,9 @@ use comity_core::signatures::checkpoint::SignedCheckpoint;
 use comity_core::values::canonical::Hex32;
 use comity_core::{KnownSync, MemberId};
 use comity_store::NationalStore;
-use comity_store::access_log::AccessLog as StoredLog;
+use comity_store::audit::access_log::AccessLog as StoredLog;
+use comity_store::audit::used_keys::UsedKeys;
 use comity_store::metadata::StoreMetadata;
-use comity_store::used_keys::UsedKeys;
 
 use crate::access_log::archive_cache::ArchiveCache;
 use crate::access_log::unwritten::Unwritten;

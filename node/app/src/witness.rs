@@ -14,7 +14,7 @@ use comity_core::signatures::merkle;
 use comity_core::values::canonical::Hex32;
 use comity_core::{FieldProblem, KnownSync, MemberId, Timestamp, TrustDomain, Violations};
 use comity_store::NationalStore;
-use comity_store::witness::{Conflict, Witnessed, WitnessedLog};
+use comity_store::audit::witness::{Conflict, Witnessed, WitnessedLog};
 use tokio::sync::OwnedMutexGuard;
 
 use crate::boxed::boxed;

@@ -1,7 +1,7 @@
 use comity_core::audit::access::{AccessRecord, DeclaredLoss};
 use comity_testkit::{Need, need};
 
-use crate::access_log::WriteProblem;
+use crate::audit::access_log::WriteProblem;
 use crate::test_store::{TestStore, at, draft, person};
 use crate::{AccessLogError, LeaseEnd, StoreError};
 

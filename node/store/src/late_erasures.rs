@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use comity_core::sharing::share_row::{ShareEvent, ShareLine};
 use comity_core::{MemberId, RecordId, Timestamp};
 
-use crate::access_log::AccessLogError;
+use crate::audit::access_log::AccessLogError;
 use crate::boxed::boxed;
 use crate::erasure_journal::{is_whole, parse_share};
 use crate::error::StoreError;

@@ -12,8 +12,8 @@
 //! (`synchronous=FULL`). Everything that returns a list takes a limit.
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
-pub mod access_log;
 pub mod approvals;
+pub mod audit;
 pub mod copies;
 pub mod lost;
 pub mod metadata;
@@ -26,8 +26,6 @@ mod repeated_erasures;
 pub mod restriction_lines;
 pub mod restrictions;
 pub mod sharing;
-pub mod used_keys;
-pub mod witness;
 
 mod backend;
 mod boxed;
@@ -73,9 +71,10 @@ mod test_store;
 #[cfg(feature = "testing")]
 pub mod write_faults;
 
-pub use access_log::{AccessLog, AccessLogError};
 pub use approvals::Approvals;
 pub use approvals::answered::AnsweredCalls;
+pub use audit::access_log::{AccessLog, AccessLogError};
+pub use audit::witness::Witness;
 pub use columns::PAGE_MAX_ROWS;
 pub use contents::{Contents, contents};
 pub use copies::Copies;
@@ -106,4 +105,3 @@ pub use sharing::outbox::Outbox;
 pub use sharing::policies::Policies;
 pub use snapshot::Snapshot;
 pub use space::Space;
-pub use witness::Witness;

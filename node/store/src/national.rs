@@ -11,10 +11,12 @@ use comity_core::{KnownSync, MemberId};
 use sqlx::postgres::PgConnectOptions;
 use tokio::sync::watch;
 
-use crate::access_log::AccessLog;
 use crate::approvals::Approvals;
 use crate::approvals::answered::AnsweredCalls;
 use crate::approvals::ticks::Ticks;
+use crate::audit::access_log::AccessLog;
+use crate::audit::used_keys::UsedKeys;
+use crate::audit::witness::Witness;
 use crate::boxed::boxed;
 use crate::copies::{Copies, unconfirmed};
 use crate::database::{Database, Dialect};
@@ -44,8 +46,6 @@ use crate::sharing::party_groups::PartyGroups;
 use crate::sharing::policies::Policies;
 use crate::sharing::shares;
 use crate::space::Space;
-use crate::used_keys::UsedKeys;
-use crate::witness::Witness;
 use crate::{approvals, identity, incremental_vacuum, repeated_erasures, rotation, schema, scratch, taken_back};
 
 /// The national store. Clones share one store.

@@ -277,7 +277,7 @@ async fn a_statement_that_keeps_the_writer_is_reported_until_it_ends_on_postgres
     let backend = crate::sql::query("SELECT CAST(pg_backend_pid() AS BIGINT) AS pid").fetch_one(&mut writer).await;
     let pid: i64 = backend.unwrap().get("pid").unwrap();
     let administrator = async {
-        let stalled = Some(crate::access_log::WriteProblem::ServerStalled);
+        let stalled = Some(crate::audit::access_log::WriteProblem::ServerStalled);
         wait_until("the report", async || log.write_problem() == stalled).await;
         let mut reader = database.read().await.unwrap();
         assert_eq!(log.write_problem(), stalled, "a read does not end it");

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use comity_core::MemberId;
 use comity_core::values::canonical::Hex32;
 
-use crate::access_log::types::AccessLogError;
+use crate::audit::access_log::types::AccessLogError;
 use crate::error::StoreError;
 use crate::seal::KeyFileError;
 

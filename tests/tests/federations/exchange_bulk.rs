@@ -10,7 +10,7 @@ use comity_core::values::canonical;
 use comity_core::{MemberId, RecordId, Tier};
 use comity_node::config::Config;
 use comity_node::{Opened, open};
-use comity_store::access_log::{AccessFilter, Order};
+use comity_store::audit::access_log::{AccessFilter, Order};
 use comity_tests::federation::{lay_out, plan};
 use comity_tests::initial_data::InitialData;
 

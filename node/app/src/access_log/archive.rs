@@ -10,7 +10,7 @@ use std::time::Duration;
 use comity_core::audit::access::bundle::{Header, Shape};
 use comity_core::audit::access::{AccessRecord, AccessedResource, ArchivedSegment, SEGMENT_ARCHIVED};
 use comity_core::{FieldProblem, Timestamp, Violations};
-use comity_store::access_log::{AccessFilter, Order};
+use comity_store::audit::access_log::{AccessFilter, Order};
 use futures::TryStreamExt as _;
 
 use crate::access_log::AccessLog;

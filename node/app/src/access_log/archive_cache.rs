@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use comity_store::access_log::StoredLeaf;
+use comity_store::audit::access_log::StoredLeaf;
 
 #[derive(Debug, Default)]
 pub(super) struct ArchiveCache(Mutex<Remembered>);

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use comity_core::audit::access::bundle::{BundleVerifier, Header, LeafBytes};
 use comity_core::values::canonical::Hex32;
-use comity_store::access_log::StoredLeaf;
+use comity_store::audit::access_log::StoredLeaf;
 use comity_system::file::{self, NewFile};
 use flate2::Compression;
 use flate2::read::MultiGzDecoder;

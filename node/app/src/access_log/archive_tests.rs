@@ -4,7 +4,7 @@ use comity_core::audit::access::bundle::BundleVerifier;
 use comity_core::audit::access::review::Review;
 use comity_core::messages::reason::Reason;
 use comity_core::signatures::checkpoint::Checkpoint;
-use comity_store::access_log::{AccessFilter, Order};
+use comity_store::audit::access_log::{AccessFilter, Order};
 use flate2::read::GzDecoder;
 
 use super::*;

@@ -5,7 +5,7 @@ use comity_core::audit::access::certificate::{LoggedCertificate, Port};
 use comity_core::audit::access::key_history::KeyUse;
 use comity_core::{MemberId, SpiffeId, Timestamp};
 use comity_store::StoreError;
-use comity_store::used_keys::OlderKey;
+use comity_store::audit::used_keys::OlderKey;
 
 use crate::access_log::AccessLog;
 use crate::access_log::unwritten::Unrecorded;

@@ -11,7 +11,7 @@ use comity_core::messages::reason::Reason;
 use comity_core::signatures::checkpoint::SignedCheckpoint;
 use comity_core::signatures::merkle::Subtree;
 use comity_core::{FieldProblem, MemberId, Timestamp, Violations};
-use comity_store::access_log::{AccessFilter, Order, StoredLeaf};
+use comity_store::audit::access_log::{AccessFilter, Order, StoredLeaf};
 use futures::Stream;
 use futures::stream::try_unfold;
 use tokio::sync::OwnedSemaphorePermit;

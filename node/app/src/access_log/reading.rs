@@ -7,7 +7,7 @@ use std::time::Duration;
 use comity_core::audit::access::{AccessLeaf, AccessRecord};
 use comity_core::signatures::checkpoint::SignedCheckpoint;
 use comity_core::values::canonical::Hex32;
-use comity_store::access_log::{AccessFilter, Order, StoredLeaf};
+use comity_store::audit::access_log::{AccessFilter, Order, StoredLeaf};
 use futures::Stream;
 use futures::stream::try_unfold;
 use tokio::sync::watch;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use comity_core::audit::access::ArchivedSegment;
 use comity_core::messages::reason::Reason;
-use comity_store::access_log::{AccessFilter, Order, StoredLeaf};
+use comity_store::audit::access_log::{AccessFilter, Order, StoredLeaf};
 
 use crate::access_log::{AccessLog, archive_file};
 use crate::error::{AppError, InternalError};

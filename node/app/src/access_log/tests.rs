@@ -1,6 +1,6 @@
 use comity_core::audit::access::AccessRecord;
 use comity_core::testing::member;
-use comity_store::access_log::AccessFilter;
+use comity_store::audit::access_log::AccessFilter;
 
 use crate::access_log::watch::{LogReader, WATCH_ENDED, WatchRange};
 use crate::test_node::{TestNode, person};

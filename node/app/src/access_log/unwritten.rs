@@ -184,6 +184,8 @@ mod tests {
             (0..1_000).map(|_| AccessedResource::resource("\u{1b}".repeat(256)).by("\u{1b}".repeat(256))).collect();
         let short = shortened(AccessRecord { touched, ..act(1) });
         assert_eq!(short.touched.last().unwrap().resource, "936 more");
-        assert!(comity_core::values::canonical::to_vec(&short).len() < comity_store::access_log::RECORD_MAX_BYTES);
+        assert!(
+            comity_core::values::canonical::to_vec(&short).len() < comity_store::audit::access_log::RECORD_MAX_BYTES
+        );
     }
 }

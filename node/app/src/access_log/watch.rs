@@ -7,7 +7,7 @@
 
 use comity_core::SpiffeId;
 use comity_core::audit::access::{AccessRecord, AccessedResource};
-use comity_store::access_log::{AccessFilter, Head, Order};
+use comity_store::audit::access_log::{AccessFilter, Head, Order};
 use tokio::sync::watch;
 
 use crate::access_log::AccessLog;

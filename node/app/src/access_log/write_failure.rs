@@ -3,7 +3,7 @@
 
 use comity_core::Timestamp;
 use comity_core::audit::access::{AccessRecord, AccessedResource, LOG_WRITTEN_AGAIN};
-use comity_store::access_log::WriteProblem;
+use comity_store::audit::access_log::WriteProblem;
 
 use crate::access_log::AccessLog;
 use crate::boxed::boxed;

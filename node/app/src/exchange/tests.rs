@@ -8,7 +8,7 @@ use comity_core::sharing::view::{Change, PageItem, ViewName};
 use comity_core::testing::member;
 use comity_core::values::canonical;
 use comity_core::{RecordId, RecordKind};
-use comity_store::access_log::AccessFilter;
+use comity_store::audit::access_log::AccessFilter;
 use serde_json::json;
 
 use crate::approvals::link_tests::table;

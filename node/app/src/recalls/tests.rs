@@ -1,7 +1,7 @@
 use comity_core::Tier;
 use comity_core::sharing::recall::Answer;
 use comity_core::testing::{member, proposal_id};
-use comity_store::access_log::AccessFilter;
+use comity_store::audit::access_log::AccessFilter;
 use comity_store::recalls::PartyAnswer;
 use comity_testkit::wait_until;
 

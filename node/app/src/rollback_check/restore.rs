@@ -11,7 +11,7 @@ use comity_core::audit::access::{
 use comity_core::messages::reason::Reason;
 use comity_core::signatures::checkpoint::Checkpoint;
 use comity_core::{FieldProblem, MemberId, SpiffeId, Timestamp, Violations};
-use comity_store::access_log::Head;
+use comity_store::audit::access_log::Head;
 use comity_store::{LostWrites, NationalStore};
 
 use crate::action::ApprovalRequest;

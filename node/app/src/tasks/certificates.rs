@@ -6,7 +6,7 @@ use comity_core::audit::access::certificate::KEY_PREFIX;
 use comity_core::members::calendar::days_after;
 use comity_core::members::pins::PINS;
 use comity_core::messages::task::{Deadline, TaskKind};
-use comity_store::used_keys::OlderKey;
+use comity_store::audit::used_keys::OlderKey;
 
 use crate::error::{AppError, InternalError};
 use crate::tasks::item::Item;

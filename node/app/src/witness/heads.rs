@@ -4,7 +4,7 @@ use comity_core::audit::access::witness::{Opening, OtherWitnesses, incarnation_o
 use comity_core::members::roster::Voters;
 use comity_core::signatures::checkpoint::{Checkpoint, InvalidCheckpoint, SignedCheckpoint};
 use comity_core::{FieldProblem, MemberId, TrustDomain, Violations};
-use comity_store::witness::WitnessedLog;
+use comity_store::audit::witness::WitnessedLog;
 use ed25519_dalek::VerifyingKey;
 
 use crate::error::AppError;

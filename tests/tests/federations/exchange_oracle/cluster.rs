@@ -10,7 +10,7 @@ use comity_core::{MemberId, SpiffeId, Tier, Timestamp};
 use comity_demo::federation::{Federation, Host};
 use comity_node::config::Config;
 use comity_node::{Opened, open};
-use comity_store::access_log::{AccessFilter, Order};
+use comity_store::audit::access_log::{AccessFilter, Order};
 use comity_testkit::wait_until;
 use comity_tests::federation::{lay_out, plan};
 use serde_json::json;

@@ -3,7 +3,7 @@
 use comity_cli::Exit;
 use comity_core::Role;
 use comity_core::values::canonical::Hex32;
-use comity_store::access_log::WriteProblem;
+use comity_store::audit::access_log::WriteProblem;
 use comity_store::{KeyFile, NationalStore, OpenError, StoreLocation};
 use comity_testkit::{Need, PATIENCE, need, wait_until};
 use comity_tests::postgres::proxy::Proxy;

@@ -3,8 +3,8 @@
 //! INVARIANT: the newest checkpoint stays. A log that is shorter than it does not open, and only the head is signed. So no size whose
 //! checkpoint was deleted is ever signed with another root.
 
-use crate::access_log::handle::AccessLog;
-use crate::access_log::types::AccessLogError;
+use crate::audit::access_log::handle::AccessLog;
+use crate::audit::access_log::types::AccessLogError;
 use crate::boxed::boxed;
 use crate::columns::{self, sql_int, sql_limit};
 use crate::error::StoreError;

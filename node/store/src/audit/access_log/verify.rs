@@ -7,10 +7,10 @@ use comity_core::signatures::checkpoint::SignedCheckpoint;
 use comity_core::signatures::merkle::Frontier;
 use comity_core::values::canonical::Hex32;
 
-use crate::access_log::handle::AccessLog;
-use crate::access_log::index::{Run, SearchKeys};
-use crate::access_log::types::{AccessLogError, Head, StoredLeaf, Tampering};
-use crate::access_log::{checkpoints, incarnation, index, leaves, proofs, segments};
+use crate::audit::access_log::handle::AccessLog;
+use crate::audit::access_log::index::{Run, SearchKeys};
+use crate::audit::access_log::types::{AccessLogError, Head, StoredLeaf, Tampering};
+use crate::audit::access_log::{checkpoints, incarnation, index, leaves, proofs, segments};
 use crate::boxed::boxed;
 use crate::columns;
 use crate::database::{Connection, Dialect};

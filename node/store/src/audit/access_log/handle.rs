@@ -9,8 +9,8 @@ use comity_core::audit::access::{AccessLeaf, AccessRecord};
 use tokio::sync::{Mutex, Notify, mpsc, oneshot, watch};
 use tokio::task::JoinHandle;
 
-use crate::access_log::append::{Append, DeclaredChange, PreparedLeaf};
-use crate::access_log::types::{AccessLogError, Head, Incarnation, RECORD_MAX_BYTES, WriteProblem};
+use crate::audit::access_log::append::{Append, DeclaredChange, PreparedLeaf};
+use crate::audit::access_log::types::{AccessLogError, Head, Incarnation, RECORD_MAX_BYTES, WriteProblem};
 use crate::boxed::boxed;
 use crate::database::Database;
 use crate::history::{LogPosition, LostWrites};

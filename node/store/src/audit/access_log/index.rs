@@ -9,9 +9,9 @@ use std::ops::Range;
 use comity_core::audit::access::{AccessRecord, Outcome};
 use comity_core::{MemberId, Role, SpiffeId};
 
-use crate::access_log::filter::{ActionFilter, Order};
-use crate::access_log::types::{AccessLogError, Tampering};
-use crate::access_log::{leaves, packed};
+use crate::audit::access_log::filter::{ActionFilter, Order};
+use crate::audit::access_log::types::{AccessLogError, Tampering};
+use crate::audit::access_log::{leaves, packed};
 use crate::columns::{self, sql_int};
 use crate::database::{Connection, Database};
 use crate::error::StoreError;

@@ -6,11 +6,11 @@ use std::ops::Range;
 use comity_core::Timestamp;
 use comity_core::audit::access::AccessRecord;
 
-use crate::access_log::filter::{AccessFilter, Order};
-use crate::access_log::handle::AccessLog;
-use crate::access_log::index::{self, Key, KeyRange, SearchKeys};
-use crate::access_log::leaves;
-use crate::access_log::types::{AccessLogError, StoredLeaf};
+use crate::audit::access_log::filter::{AccessFilter, Order};
+use crate::audit::access_log::handle::AccessLog;
+use crate::audit::access_log::index::{self, Key, KeyRange, SearchKeys};
+use crate::audit::access_log::leaves;
+use crate::audit::access_log::types::{AccessLogError, StoredLeaf};
 use crate::boxed::boxed;
 use crate::columns::sql_int;
 use crate::database::Connection;

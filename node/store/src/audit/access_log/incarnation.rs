@@ -2,10 +2,10 @@
 
 use comity_core::audit::access::AccessRecord;
 
-use crate::access_log::append::DeclaredChange;
-use crate::access_log::handle::AccessLog;
-use crate::access_log::leaves;
-use crate::access_log::types::{AccessLogError, Incarnation, StoredLeaf, Tampering};
+use crate::audit::access_log::append::DeclaredChange;
+use crate::audit::access_log::handle::AccessLog;
+use crate::audit::access_log::leaves;
+use crate::audit::access_log::types::{AccessLogError, Incarnation, StoredLeaf, Tampering};
 use crate::boxed::boxed;
 use crate::columns;
 use crate::database::Connection;

@@ -3,8 +3,8 @@
 use comity_core::signatures::checkpoint::{Checkpoint, SignedCheckpoint};
 use ed25519_dalek::SigningKey;
 
-use crate::access_log::handle::AccessLog;
-use crate::access_log::types::{AccessLogError, Tampering};
+use crate::audit::access_log::handle::AccessLog;
+use crate::audit::access_log::types::{AccessLogError, Tampering};
 use crate::boxed::boxed;
 use crate::columns::{self, sql_int, sql_limit};
 use crate::database::Connection;

@@ -4,9 +4,9 @@
 use comity_core::signatures::checkpoint::SignedCheckpoint;
 use comity_core::signatures::merkle::Frontier;
 
-use crate::access_log::proofs::{fetch, frontier_at};
-use crate::access_log::types::{AccessLogError, Tampering};
-use crate::access_log::{checkpoints, leaves, verify};
+use crate::audit::access_log::proofs::{fetch, frontier_at};
+use crate::audit::access_log::types::{AccessLogError, Tampering};
+use crate::audit::access_log::{checkpoints, leaves, verify};
 use crate::columns;
 use crate::database::Connection;
 use crate::sql::query;

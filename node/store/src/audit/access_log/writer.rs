@@ -6,10 +6,10 @@ use comity_core::audit::access::AccessLeaf;
 use comity_core::signatures::merkle::Frontier;
 use tokio::sync::{Notify, mpsc, watch};
 
-use crate::access_log::append::{Append, DeclaredChange, PreparedLeaf};
-use crate::access_log::index::{self, Run};
-use crate::access_log::types::{AccessLogError, Head, Incarnation, WriteProblem};
-use crate::access_log::{incarnation, segments, state};
+use crate::audit::access_log::append::{Append, DeclaredChange, PreparedLeaf};
+use crate::audit::access_log::index::{self, Run};
+use crate::audit::access_log::types::{AccessLogError, Head, Incarnation, WriteProblem};
+use crate::audit::access_log::{incarnation, segments, state};
 use crate::columns::sql_int;
 use crate::copies::unconfirmed;
 use crate::database::{Connection, Database, Writing};

@@ -8,9 +8,9 @@ use comity_core::signatures::merkle::{Frontier, Subtree};
 use comity_core::values::canonical::Hex32;
 use tlog_tiles::tlog::{self, Hash, HashReader};
 
-use crate::access_log::handle::AccessLog;
-use crate::access_log::packed;
-use crate::access_log::types::{AccessLogError, Tampering};
+use crate::audit::access_log::handle::AccessLog;
+use crate::audit::access_log::packed;
+use crate::audit::access_log::types::{AccessLogError, Tampering};
 use crate::boxed::boxed;
 use crate::columns;
 use crate::database::Connection;

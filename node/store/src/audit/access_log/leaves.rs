@@ -5,9 +5,9 @@ use std::ops::Range;
 use comity_core::audit::access::AccessLeaf;
 use comity_core::values::canonical::Hex32;
 
-use crate::access_log::filter::Order;
-use crate::access_log::packed;
-use crate::access_log::types::StoredLeaf;
+use crate::audit::access_log::filter::Order;
+use crate::audit::access_log::packed;
+use crate::audit::access_log::types::StoredLeaf;
 use crate::columns::{self, sql_int, sql_limit};
 use crate::database::Connection;
 use crate::error::StoreError;

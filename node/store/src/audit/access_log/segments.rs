@@ -7,11 +7,11 @@ use comity_core::audit::access::{AccessRecord, ArchivedSegment};
 use comity_core::signatures::merkle::Frontier;
 use comity_core::values::canonical::Hex32;
 
-use crate::access_log::append::DeclaredChange;
-use crate::access_log::filter::{AccessFilter, Order};
-use crate::access_log::handle::AccessLog;
-use crate::access_log::types::{AccessLogError, StoredLeaf, Tampering};
-use crate::access_log::{index, proofs};
+use crate::audit::access_log::append::DeclaredChange;
+use crate::audit::access_log::filter::{AccessFilter, Order};
+use crate::audit::access_log::handle::AccessLog;
+use crate::audit::access_log::types::{AccessLogError, StoredLeaf, Tampering};
+use crate::audit::access_log::{index, proofs};
 use crate::boxed::boxed;
 use crate::columns::{self, sql_int};
 use crate::database::Connection;

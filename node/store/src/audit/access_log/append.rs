@@ -4,8 +4,8 @@ use comity_core::audit::access::{AccessLeaf, AccessRecord, ArchivedSegment};
 use comity_core::values::canonical::Hex32;
 use tokio::sync::oneshot;
 
-use crate::access_log::index::SearchKeys;
-use crate::access_log::types::AccessLogError;
+use crate::audit::access_log::index::SearchKeys;
+use crate::audit::access_log::types::AccessLogError;
 
 #[derive(Debug)]
 pub(super) struct Append {
