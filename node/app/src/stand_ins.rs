@@ -9,8 +9,8 @@ use comity_core::{RecordId, SpiffeId, Timestamp, VersionId};
 use comity_store::NationalStore;
 use comity_store::approvals::NewApproval;
 use comity_store::records::StoredRecord;
-use comity_store::restriction_lines::{GivenDossier, Restriction, RestrictionLine, unknown_person};
-use comity_store::restrictions::StandIn;
+use comity_store::restore::restriction_lines::{GivenDossier, Restriction, RestrictionLine, unknown_person};
+use comity_store::restore::restrictions::StandIn;
 
 use crate::dossiers::given::Written;
 use crate::error::{AppError, InternalError};

@@ -11,7 +11,7 @@ use std::sync::OnceLock;
 use tokio::sync::watch;
 
 use crate::error::StoreError;
-use crate::history::{self, History};
+use crate::restore::history::{self, History};
 use crate::sql::{Connection, Dialect, query};
 
 /// The lease of this process.

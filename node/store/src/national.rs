@@ -20,12 +20,10 @@ use crate::audit::witness::Witness;
 use crate::boxed::boxed;
 use crate::copies::{Copies, unconfirmed};
 use crate::database::{Database, Dialect};
-use crate::erasure_journal::ErasureJournal;
 use crate::error::StoreError;
 use crate::lease::{Lease, LeaseEnd};
 use crate::location::StoreLocation;
 use crate::lock::{Lock, create_private};
-use crate::lost::LostRecords;
 use crate::metadata::StoreMetadata;
 use crate::notes::{NoteStore, gap_notes};
 use crate::official::OfficialLists;
@@ -37,8 +35,11 @@ use crate::records::feed_steps::FeedSteps;
 use crate::records::marking_backfill;
 use crate::records::markings::Markings;
 use crate::records::titles::Titles;
-use crate::restored::RestoredFile;
-use crate::restrictions::Restrictions;
+use crate::restore::erasure_journal::ErasureJournal;
+use crate::restore::lost::LostRecords;
+use crate::restore::restored::RestoredFile;
+use crate::restore::restrictions::Restrictions;
+use crate::restore::{repeated_erasures, taken_back};
 use crate::seal::{KeyFile, Sealer};
 use crate::sharing::expulsions::Expulsions;
 use crate::sharing::outbox::Outbox;
@@ -46,7 +47,7 @@ use crate::sharing::party_groups::PartyGroups;
 use crate::sharing::policies::Policies;
 use crate::sharing::shares;
 use crate::space::Space;
-use crate::{approvals, identity, incremental_vacuum, repeated_erasures, rotation, schema, scratch, taken_back};
+use crate::{approvals, identity, incremental_vacuum, rotation, schema, scratch};
 
 /// The national store. Clones share one store.
 #[derive(Debug, Clone)]

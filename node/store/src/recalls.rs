@@ -24,14 +24,14 @@ use self::reasons::ReasonOf;
 use crate::boxed::boxed;
 use crate::columns::{self, sql_int, sql_limit};
 use crate::database::{Connection, Database};
-use crate::erasure_journal::ErasureJournal;
 use crate::error::StoreError;
 use crate::records::{self, NewRecord, rows};
+use crate::restore::erasure_journal::ErasureJournal;
+use crate::restore::{lost, taken_back};
 use crate::seal::Sealer;
 use crate::sharing::outbox::queue;
 use crate::sharing::shares;
 use crate::sql::{Row, query};
-use crate::{lost, taken_back};
 
 /// After this time without an answer, a recall is sent to the party again.
 const ANSWER_MAX_MICROS: i64 = 60_000_000;

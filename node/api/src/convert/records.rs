@@ -13,10 +13,10 @@ use comity_core::sharing::release_preview::ReleasePreview;
 use comity_core::sharing::share_terms::ShareTerms;
 use comity_core::{Cause, MemberId, RecordKind, Timestamp};
 use comity_proto::v1;
-use comity_store::lost::LostRecord;
 use comity_store::recalls::ReceivedRecall;
 use comity_store::recalls::RetainedCopy;
 use comity_store::records::StoredShare;
+use comity_store::restore::lost::LostRecord;
 use tonic::Status;
 
 use crate::caller::AccessScope;

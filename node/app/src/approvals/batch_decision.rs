@@ -9,7 +9,7 @@ use comity_core::approvals::outcome::Outcome;
 use comity_core::signatures::dsse::EnvelopeSignature;
 use comity_core::{FieldProblem, SpiffeId, Violations};
 use comity_store::approvals::{Approval, ApprovalError, ApprovalState};
-use comity_store::restriction_lines::Restriction;
+use comity_store::restore::restriction_lines::Restriction;
 
 use crate::approvals::Approvals;
 use crate::approvals::attempt::{Attempt, Ending};

@@ -16,7 +16,7 @@ use comity_store::approvals::Approval;
 use comity_store::approvals::ticks::Ticked;
 use comity_store::notes::NoteKind;
 use comity_store::records::markings::MarkedVersion;
-use comity_store::restriction_lines::{GivenDossier, Restriction};
+use comity_store::restore::restriction_lines::{GivenDossier, Restriction};
 use serde::{Deserialize, Serialize};
 
 use crate::boxed::boxed;

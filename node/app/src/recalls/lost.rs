@@ -11,8 +11,8 @@ use comity_core::sharing::holder::AfterRestore;
 use comity_core::sharing::share_terms::ShareTerms;
 use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, RecordId, RecordKind, SpiffeId, Timestamp, VersionId, sha256};
-use comity_store::lost::LostRecord;
 use comity_store::records::NewRecord;
+use comity_store::restore::lost::LostRecord;
 
 use crate::action::ApprovalRequest;
 use crate::boxed::boxed;

@@ -10,7 +10,7 @@ use comity_core::{Cause, Marking, MemberId, RecordId, RecordKind, SpiffeId, Time
 use comity_policy::Cap;
 use comity_store::notes::NoteKind;
 use comity_store::records::StoredRecord;
-use comity_store::restriction_lines::Restriction;
+use comity_store::restore::restriction_lines::Restriction;
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};

@@ -5,12 +5,13 @@ use comity_core::{RecordId, Timestamp};
 use super::holds::{self, CopyHold};
 use super::reasons::ReasonOf;
 use super::received;
+use crate::columns;
 use crate::database::Connection;
 use crate::error::StoreError;
-use crate::restriction_lines::{Restriction, RestrictionLine, unknown_person};
+use crate::restore::known_restrictions;
+use crate::restore::restriction_lines::{Restriction, RestrictionLine, unknown_person};
 use crate::seal::Sealer;
 use crate::sql::query;
-use crate::{columns, known_restrictions};
 
 /// It is part of the answer to a recall.
 const LOST_REASON: &str = "reason lost in a restore";

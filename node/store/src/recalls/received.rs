@@ -10,11 +10,11 @@ use crate::boxed::boxed;
 use crate::columns::{self, sql_int, sql_limit};
 use crate::copies::replaced;
 use crate::database::{Connection, Database};
-use crate::erasure_journal::ErasureJournal;
 use crate::error::StoreError;
-use crate::known_restrictions;
 use crate::records::markings;
-use crate::restriction_lines::{Restriction, RestrictionLine};
+use crate::restore::erasure_journal::ErasureJournal;
+use crate::restore::known_restrictions;
+use crate::restore::restriction_lines::{Restriction, RestrictionLine};
 use crate::seal::Sealer;
 use crate::sql::{Row, query};
 

@@ -8,7 +8,7 @@ use super::{lost_version, rows};
 use crate::database::Connection;
 use crate::error::StoreError;
 use crate::records::markings;
-use crate::restriction_lines::{Restriction, RestrictionLine};
+use crate::restore::restriction_lines::{Restriction, RestrictionLine};
 use crate::seal::Sealer;
 use crate::sql::query;
 

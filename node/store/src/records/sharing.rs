@@ -8,20 +8,21 @@ use comity_core::sharing::share_row::{ShareCap, ShareEvent};
 use comity_core::{MemberId, RecordId, Timestamp};
 
 use crate::boxed::boxed;
+use crate::columns;
 use crate::database::Connection;
-use crate::erasure_journal::ErasureJournal;
 use crate::error::StoreError;
 use crate::records::later_decisions::{self, LaterDecision};
 use crate::records::rows::{self, LostVersionState};
 use crate::records::types::{NewRecord, NewShare, RecordError, RecordState};
 use crate::records::{Records, insert, lost_version};
+use crate::restore::erasure_journal::ErasureJournal;
+use crate::restore::taken_back;
 use crate::seal::Sealer;
 use crate::sharing::outbox::refused;
 use crate::sharing::shares;
 use crate::sharing::shares::Pair;
 use crate::sharing::shares::table::pair_of;
 use crate::sql::query;
-use crate::{columns, taken_back};
 
 pub(crate) const CAPPED: &str = "SELECT record, party, cap_number FROM share WHERE cap_number IS NOT NULL";
 

@@ -13,9 +13,9 @@ use crate::audit::access_log::append::{Append, DeclaredChange, PreparedLeaf};
 use crate::audit::access_log::types::{AccessLogError, Head, Incarnation, RECORD_MAX_BYTES, WriteProblem};
 use crate::boxed::boxed;
 use crate::database::Database;
-use crate::history::{LogPosition, LostWrites};
 use crate::lease::LeaseEnd;
 use crate::reachability::Reachability;
+use crate::restore::history::{LogPosition, LostWrites};
 
 /// Longer than a node pauses between its attempts to write a log that failed.
 const RECOVERY_TIMEOUT: Duration = Duration::from_secs(10);

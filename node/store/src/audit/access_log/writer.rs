@@ -14,7 +14,7 @@ use crate::columns::sql_int;
 use crate::copies::unconfirmed;
 use crate::database::{Connection, Database, Writing};
 use crate::error::StoreError;
-use crate::history::LogPosition;
+use crate::restore::history::LogPosition;
 use crate::sql::{Value, insert_rows_and, query};
 
 /// The most leaves in one transaction.

@@ -7,10 +7,11 @@ use comity_core::sharing::release::ReleaseLevel;
 use comity_core::sharing::share_row::{Onward, ProvenCopy, ShareCap, ShareRow, StoreFacts, StoredShare};
 
 use super::*;
+use crate::NationalStore;
 use crate::records::{NewRecord, NewShare, lost_shares, sharing};
+use crate::restore::late_erasures;
 use crate::sharing::outbox::{lost_copies, restore_pause};
 use crate::test_store::{FEDERATION, TestStore, at, draft, member, open_copy, record, version};
-use crate::{NationalStore, late_erasures};
 
 fn pair() -> Pair {
     (record("FR", 1), member("DE"))

@@ -10,9 +10,9 @@ use comity_core::values::canonical::Hex32;
 
 use crate::columns;
 use crate::database::Connection;
-use crate::erasure_journal::ErasureJournal;
 use crate::error::StoreError;
-use crate::restriction_lines::RestrictionLine;
+use crate::restore::erasure_journal::ErasureJournal;
+use crate::restore::restriction_lines::RestrictionLine;
 use crate::sql::{Value, insert_rows, select_in};
 
 /// Writes the lines of restrictions that this transaction stores. Call it last: if the transaction fails all the same,

@@ -8,10 +8,10 @@ use comity_core::{RecordId, Timestamp, VersionId};
 
 use crate::columns;
 use crate::database::Connection;
-use crate::erasure_journal::{ErasureJournal, Lines, TakenBack};
 use crate::error::StoreError;
 use crate::records::lost_version;
 use crate::records::rows::{self, LostVersionState};
+use crate::restore::erasure_journal::{ErasureJournal, Lines, TakenBack};
 use crate::seal::Sealer;
 use crate::sharing::outbox::queue;
 use crate::sharing::shares::{self, Pair};

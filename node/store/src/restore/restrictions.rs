@@ -6,13 +6,13 @@ use comity_core::Marking;
 use crate::approvals::{self, NewApproval};
 use crate::boxed::boxed;
 use crate::database::Database;
-use crate::erasure_journal::ErasureJournal;
 use crate::error::StoreError;
-use crate::known_restrictions;
 use crate::notes::{self, NoteError, StoredNote};
 use crate::open_error::OpenError;
 use crate::records::raised_marking;
-use crate::restriction_lines::{Restriction, RestrictionLine};
+use crate::restore::erasure_journal::ErasureJournal;
+use crate::restore::known_restrictions;
+use crate::restore::restriction_lines::{Restriction, RestrictionLine};
 use crate::seal::Sealer;
 
 #[derive(Debug, Clone)]

@@ -16,7 +16,7 @@ use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 
 use crate::error::StoreError;
 use crate::open_error::OpenError;
-use crate::restriction_lines::RestrictionLine;
+use crate::restore::restriction_lines::RestrictionLine;
 
 /// The file. Lines are only appended. A line is the id of a destroyed record, or the id of an own record and the version that was taken
 /// back. A withdrawal or a recall has [`ALL_VERSIONS`] in place of a version.

@@ -158,8 +158,8 @@ fn parsed<T: FromStr>(word: &str) -> Option<T> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::erasure_journal::is_whole;
     use crate::is_erasures;
+    use crate::restore::erasure_journal::is_whole;
     use crate::test_store::{at, record, version};
 
     fn one_of_each_kind() -> Vec<Restriction> {

@@ -4,12 +4,12 @@ use comity_core::Timestamp;
 use comity_core::sharing::share_row::ShareEvent;
 
 use crate::database::Connection;
-use crate::erasure_journal::Lines;
 use crate::error::StoreError;
 use crate::recalls::{lost_holds, received};
+use crate::restore::erasure_journal::Lines;
+use crate::restore::taken_back;
 use crate::seal::Sealer;
 use crate::sharing::shares;
-use crate::taken_back;
 
 /// Destroys partners' records, and takes own ones back. Returns how many own ones the database had not taken back.
 /// `restored` is the time of the restore, if people have worked since.

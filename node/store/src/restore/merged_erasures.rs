@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use crate::erasure_journal::is_whole;
+use crate::restore::erasure_journal::is_whole;
 
 /// Whether a text can be a file of erasures. A crash can leave incomplete lines, but only with characters of ids, or zeros.
 pub fn is_erasures(text: &str) -> bool {
