@@ -17,6 +17,7 @@ use crate::approvals::ticks::Ticks;
 use crate::audit::access_log::AccessLog;
 use crate::audit::used_keys::UsedKeys;
 use crate::audit::witness::Witness;
+use crate::backup::scratch;
 use crate::boxed::boxed;
 use crate::copies::{Copies, unconfirmed};
 use crate::database::{Database, Dialect};
@@ -47,7 +48,7 @@ use crate::sharing::party_groups::PartyGroups;
 use crate::sharing::policies::Policies;
 use crate::sharing::shares;
 use crate::space::Space;
-use crate::{approvals, identity, incremental_vacuum, rotation, schema, scratch};
+use crate::{approvals, identity, incremental_vacuum, rotation, schema};
 
 /// The national store. Clones share one store.
 #[derive(Debug, Clone)]

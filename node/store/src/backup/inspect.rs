@@ -7,7 +7,7 @@ use comity_core::values::canonical::Hex32;
 use sqlx::sqlite::SqliteConnectOptions;
 use sqlx::{ConnectOptions as _, Connection as _, SqliteConnection};
 
-use crate::damage;
+use crate::backup::damage;
 use crate::error::StoreError;
 use crate::identity::KEY_CHECK;
 use crate::location::StoreLocation;

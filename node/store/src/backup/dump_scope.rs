@@ -3,8 +3,8 @@
 
 use sqlx::PgConnection;
 
+use crate::backup::contents::{ANY_RECORD_OR_COPY, tables_of};
 use crate::boxed::boxed;
-use crate::contents::{ANY_RECORD_OR_COPY, tables_of};
 use crate::error::StoreError;
 use crate::location::StoreLocation;
 use crate::reachability::{Reachability, close, in_time};

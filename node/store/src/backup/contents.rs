@@ -8,10 +8,10 @@ use comity_core::values::canonical;
 use comity_core::{Timestamp, counted};
 use sqlx::{Connection as _, PgConnection, SqliteConnection};
 
+use crate::backup::inspect::read_only;
 use crate::boxed::boxed;
 use crate::database::Dialect;
 use crate::error::StoreError;
-use crate::inspect::read_only;
 use crate::location::StoreLocation;
 use crate::reachability::{Reachability, close, in_time};
 use crate::schema::migrations;

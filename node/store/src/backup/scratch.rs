@@ -7,9 +7,9 @@
 use sqlx::postgres::PgConnectOptions;
 use sqlx::{AssertSqlSafe, PgConnection};
 
+use crate::backup::contents::tables_of;
+use crate::backup::dump_scope::quoted;
 use crate::boxed::boxed;
-use crate::contents::tables_of;
-use crate::dump_scope::quoted;
 use crate::error::StoreError;
 use crate::location::StoreLocation;
 use crate::reachability::{Reachability, close};

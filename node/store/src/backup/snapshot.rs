@@ -16,11 +16,12 @@ use sqlx::{ConnectOptions as _, SqlitePool};
 use tokio::runtime::Runtime;
 use zeroize::Zeroizing;
 
+use crate::backup::damage;
 use crate::error::StoreError;
 use crate::open_error::OpenError;
 use crate::seal::{KeyFile, KeyFileError, Sealer};
 use crate::sql::{Connection, Raw, Row, query};
-use crate::{columns, damage, identity, schema};
+use crate::{columns, identity, schema};
 
 /// The pause in which the node writes, before the next attempt.
 const AGAIN_AFTER: Duration = Duration::from_millis(200);
@@ -139,7 +140,7 @@ impl Snapshot {
     /// # Errors
     /// The store cannot be read.
     pub fn is_empty(&mut self) -> Result<bool, StoreError> {
-        Ok(self.reading.rows(crate::contents::ANY_RECORD_OR_COPY)?.is_empty())
+        Ok(self.reading.rows(crate::backup::contents::ANY_RECORD_OR_COPY)?.is_empty())
     }
 
     pub fn bytes(&self) -> u64 {

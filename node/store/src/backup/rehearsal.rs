@@ -5,11 +5,11 @@ use std::path::PathBuf;
 use comity_core::MemberId;
 use comity_core::values::canonical::Hex32;
 
+use crate::backup::damage;
+use crate::backup::inspect::first_damage;
 use crate::boxed::boxed;
 use crate::columns::PAGE_MAX_ROWS;
-use crate::damage;
 use crate::error::StoreError;
-use crate::inspect::first_damage;
 use crate::location::StoreLocation;
 use crate::national::NationalStore;
 use crate::open_error::OpenError;
