@@ -28,10 +28,10 @@ use crate::approvals::request_id::{RequestId, RequestKind};
 use crate::boxed::boxed;
 use crate::columns::{self, sql_limit};
 use crate::database::{Connection, Database};
+use crate::encryption::seal::{RecordKey, Sealer};
 use crate::error::StoreError;
 use crate::notes::{self, StoredNote};
 use crate::records::{rows, tabling};
-use crate::seal::{RecordKey, Sealer};
 use crate::sql::{Row, query};
 
 /// How many actions of one author may wait at the same time.

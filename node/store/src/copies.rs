@@ -19,10 +19,10 @@ pub use self::replaced::FormerConsent;
 use crate::boxed::boxed;
 use crate::columns::{self, sql_int, sql_limit};
 use crate::database::Database;
+use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
 use crate::page::Page;
 use crate::records::markings::HiddenMarkings;
-use crate::seal::Sealer;
 use crate::sql::{Row, query, select_in};
 
 /// The most copies that [`Copies::list`] returns. Each can have a megabyte.

@@ -6,9 +6,9 @@ use comity_core::values::canonical::Hex32;
 
 use crate::columns;
 use crate::database::Connection;
+use crate::encryption::seal::{KeyFile, KeyFileError, Sealer, StoreKey};
 use crate::error::StoreError;
 use crate::open_error::OpenError;
-use crate::seal::{KeyFile, KeyFileError, Sealer, StoreKey};
 use crate::sql::query;
 
 /// The owner of the key that is used only to check the store's key.

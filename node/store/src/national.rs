@@ -21,6 +21,8 @@ use crate::backup::scratch;
 use crate::boxed::boxed;
 use crate::copies::{Copies, unconfirmed};
 use crate::database::{Database, Dialect};
+use crate::encryption::rotation;
+use crate::encryption::seal::{KeyFile, Sealer};
 use crate::error::StoreError;
 use crate::lease::{Lease, LeaseEnd};
 use crate::location::StoreLocation;
@@ -41,14 +43,13 @@ use crate::restore::lost::LostRecords;
 use crate::restore::restored::RestoredFile;
 use crate::restore::restrictions::Restrictions;
 use crate::restore::{repeated_erasures, taken_back};
-use crate::seal::{KeyFile, Sealer};
 use crate::sharing::expulsions::Expulsions;
 use crate::sharing::outbox::Outbox;
 use crate::sharing::party_groups::PartyGroups;
 use crate::sharing::policies::Policies;
 use crate::sharing::shares;
 use crate::space::Space;
-use crate::{approvals, identity, incremental_vacuum, rotation, schema};
+use crate::{approvals, identity, incremental_vacuum, schema};
 
 /// The national store. Clones share one store.
 #[derive(Debug, Clone)]

@@ -151,7 +151,7 @@ async fn encrypted_data_is_not_readable_on_the_disk_on_sqlite() {
     std::fs::remove_file(key.path()).unwrap();
     let refused = test.open_again(FEDERATION).await;
     assert!(matches!(refused, Err(OpenError::Key(KeyFileError::Missing { .. }))), "{refused:?}");
-    key.write(&[&crate::seal::StoreKey::fresh().unwrap()]).unwrap();
+    key.write(&[&crate::encryption::seal::StoreKey::fresh().unwrap()]).unwrap();
     let refused = test.open_again(FEDERATION).await;
     assert!(matches!(refused, Err(OpenError::Key(KeyFileError::Other { .. }))), "{refused:?}");
     std::fs::write(key.path(), text).unwrap();
@@ -172,7 +172,7 @@ async fn the_key_is_rotated_during_use_and_after_a_crash_the_rotation_continues(
     // A crash after the new key was written, before anything was encrypted with it.
     test.store.close().await;
     let old = test.key_file().read().unwrap().unwrap().remove(0);
-    let new = crate::seal::StoreKey::fresh().unwrap();
+    let new = crate::encryption::seal::StoreKey::fresh().unwrap();
     test.key_file().write(&[&new, &old]).unwrap();
     let test = test.reopen().await;
     assert_eq!(test.key_file().read().unwrap().unwrap().len(), 1, "the old key is gone");

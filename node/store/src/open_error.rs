@@ -6,8 +6,8 @@ use comity_core::MemberId;
 use comity_core::values::canonical::Hex32;
 
 use crate::audit::access_log::types::AccessLogError;
+use crate::encryption::seal::KeyFileError;
 use crate::error::StoreError;
-use crate::seal::KeyFileError;
 
 #[derive(Debug, thiserror::Error)]
 pub enum OpenError {

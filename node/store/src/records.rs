@@ -37,12 +37,12 @@ use self::revising::{Change, revise};
 use crate::boxed::boxed;
 use crate::columns::{self, sql_limit};
 use crate::database::{Connection, Database};
+use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
 use crate::notes::{self, StoredNote};
 use crate::page::Page;
 use crate::restore::erasure_journal::ErasureJournal;
 use crate::restore::taken_back;
-use crate::seal::Sealer;
 use crate::sharing::shares;
 use crate::sql::{query, select_in};
 

@@ -5,9 +5,9 @@ use crate::boxed::boxed;
 use crate::columns;
 use crate::database::{Connection, Database, Dialect, LAST_DESTRUCTION};
 use crate::deleted::empty_log;
+use crate::encryption::rotation;
 use crate::error::StoreError;
 use crate::metadata::StoreMetadata;
-use crate::rotation;
 use crate::sql::query;
 
 /// So many free pages of 4 KiB stay in the file for the next writes.

@@ -15,9 +15,9 @@ use sqlx::postgres::PgConnectOptions;
 use sqlx::{AssertSqlSafe, ConnectOptions as _, Connection as _, PgConnection, SqliteConnection};
 use tempfile::TempDir;
 
+use crate::encryption::seal::KeyFile;
 use crate::open_error::OpenError;
 use crate::records::{NewRecord, NewShare, Revision, StoredShare};
-use crate::seal::KeyFile;
 use crate::{NationalStore, StoreLocation};
 
 pub(crate) const FEDERATION: Hex32 = Hex32([7; 32]);

@@ -12,8 +12,8 @@ use crate::approvals::request_id::{self, ANSWER, DIGEST, RequestKind};
 use crate::boxed::boxed;
 use crate::columns;
 use crate::database::Database;
+use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
-use crate::seal::Sealer;
 use crate::sql::query;
 
 /// The answers, by caller and by the id that the caller gave the request. The store does not read their content.

@@ -13,8 +13,8 @@ use crate::approvals::types::{Approval, ApprovalState};
 use crate::approvals::{OUTCOME, PAYLOAD, SUMMARY, key_of, read};
 use crate::columns;
 use crate::database::Connection;
+use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
-use crate::seal::Sealer;
 use crate::sql::query;
 
 /// Reads all approvals, because only their encrypted actions say which records they are about.

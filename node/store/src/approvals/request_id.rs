@@ -5,8 +5,8 @@ use comity_core::values::canonical::Hex32;
 use comity_core::{SpiffeId, sha256};
 
 use crate::database::Connection;
+use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
-use crate::seal::Sealer;
 use crate::sql::query;
 
 pub(crate) const ANSWER: &str = "answer";

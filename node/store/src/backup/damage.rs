@@ -4,8 +4,8 @@ use std::future::poll_fn;
 
 use sqlx::{ColumnIndex, Decode, PgConnection, Row, SqliteConnection, Type};
 
+use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
-use crate::seal::Sealer;
 
 /// For each table with sealed values: a statement that selects owner, key and values, and the place for which each
 /// value is sealed.

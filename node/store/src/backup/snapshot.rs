@@ -17,9 +17,9 @@ use tokio::runtime::Runtime;
 use zeroize::Zeroizing;
 
 use crate::backup::damage;
+use crate::encryption::seal::{KeyFile, KeyFileError, Sealer};
 use crate::error::StoreError;
 use crate::open_error::OpenError;
-use crate::seal::{KeyFile, KeyFileError, Sealer};
 use crate::sql::{Connection, Raw, Row, query};
 use crate::{columns, identity, schema};
 

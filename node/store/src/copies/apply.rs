@@ -10,9 +10,9 @@ use super::item::{discover_of, open_item, seal_item};
 use super::replaced;
 use crate::columns::{self, sql_int};
 use crate::database::Connection;
+use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
 use crate::records::markings::{self, MarkedVersion};
-use crate::seal::Sealer;
 use crate::sql::{Value, insert_rows, query, select_in};
 
 /// A verified page, to be stored.

@@ -4,8 +4,8 @@ use comity_core::sharing::view::{Change, DiscoverView, PageItem, SealedItem, Vie
 use comity_core::values::canonical::Hex32;
 
 use crate::columns;
+use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
-use crate::seal::Sealer;
 use crate::sql::Row;
 
 const ITEM: &str = "item";

@@ -7,9 +7,9 @@ use comity_core::{Marking, RecordId, Timestamp};
 use super::item::{discover_of, open_item, seal_item};
 use crate::columns;
 use crate::database::Connection;
+use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
 use crate::records::markings;
-use crate::seal::Sealer;
 use crate::sql::{Value, insert_rows, query, select_in};
 
 const PURPOSE: &str = "purpose";

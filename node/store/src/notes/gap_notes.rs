@@ -13,8 +13,8 @@ use super::{ErasedBy, NoteKind, NoteStore, StoredNote, insert, read};
 use crate::boxed::boxed;
 use crate::columns;
 use crate::database::{Connection, Database};
+use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
-use crate::seal::Sealer;
 use crate::sql::{query, select_in};
 
 /// The name of the entry in `store_note` that says that notes may still have the subject's name.

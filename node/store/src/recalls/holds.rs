@@ -7,9 +7,9 @@ use comity_core::{RecordId, SpiffeId, Timestamp};
 use super::reasons::{self, ReasonOf};
 use crate::columns;
 use crate::database::Connection;
+use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
 use crate::records::markings::{self, MarkedVersion};
-use crate::seal::Sealer;
 use crate::sql::query;
 
 /// The reason why a copy may not be destroyed when it is recalled, and the two people who decided so.

@@ -7,10 +7,10 @@ use super::reasons::ReasonOf;
 use super::received;
 use crate::columns;
 use crate::database::Connection;
+use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
 use crate::restore::known_restrictions;
 use crate::restore::restriction_lines::{Restriction, RestrictionLine, unknown_person};
-use crate::seal::Sealer;
 use crate::sql::query;
 
 /// It is part of the answer to a recall.

@@ -4,8 +4,8 @@ use comity_core::{MemberId, RecordId};
 
 use crate::columns;
 use crate::database::{Connection, Database};
+use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
-use crate::seal::Sealer;
 use crate::sql::{Row, query};
 
 const REASON: &str = "reason";

@@ -10,12 +10,12 @@ use crate::boxed::boxed;
 use crate::columns::{self, sql_int, sql_limit};
 use crate::copies::replaced;
 use crate::database::{Connection, Database};
+use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
 use crate::records::markings;
 use crate::restore::erasure_journal::ErasureJournal;
 use crate::restore::known_restrictions;
 use crate::restore::restriction_lines::{Restriction, RestrictionLine};
-use crate::seal::Sealer;
 use crate::sql::{Row, query};
 
 /// Recalls by partners, and the reasons why some copies may not be destroyed.

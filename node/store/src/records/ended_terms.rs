@@ -8,8 +8,8 @@ use comity_core::{MemberId, RecordId};
 
 use crate::columns;
 use crate::database::Connection;
+use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
-use crate::seal::Sealer;
 use crate::sharing::shares::codec::KEPT;
 use crate::sharing::shares::table::pair_of;
 use crate::sql::{Row, select_in};

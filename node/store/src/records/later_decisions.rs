@@ -5,8 +5,8 @@ use comity_core::{MemberId, RecordId};
 
 use super::types::{NewShare, RecordError};
 use crate::database::Connection;
+use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
-use crate::seal::Sealer;
 use crate::sharing::shares::Pair;
 use crate::sharing::shares::table::Rows;
 

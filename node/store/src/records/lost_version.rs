@@ -9,9 +9,9 @@ use super::rows::{self, LostVersionState};
 use super::types::{LostVersion, RecordError, StoredRecord};
 use crate::columns;
 use crate::database::Connection;
+use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
 use crate::restore::erasure_journal::ErasureJournal;
-use crate::seal::Sealer;
 use crate::sharing::shares;
 use crate::sql::select_in;
 

@@ -5,10 +5,10 @@
 use crate::columns;
 use crate::copies::{self, apply::marked_version};
 use crate::database::{Connection, Database};
+use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
 use crate::records::markings::{self, MarkedVersion};
 use crate::records::rows;
-use crate::seal::Sealer;
 use crate::sql::query;
 
 /// How many positions of records and of copies one transaction covers.

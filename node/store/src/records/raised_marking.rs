@@ -6,10 +6,10 @@ use comity_core::{Marking, VersionId};
 use super::types::{RecordState, Revision, StoredRecord};
 use super::{lost_version, rows};
 use crate::database::Connection;
+use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
 use crate::records::markings;
 use crate::restore::restriction_lines::{Restriction, RestrictionLine};
-use crate::seal::Sealer;
 use crate::sql::query;
 
 /// Whether somebody could have the old version who may not have the new one. A national wording may mean a higher tier.

@@ -10,11 +10,11 @@ use super::rows::{self, LostVersionState};
 use super::types::{RecordError, RecordState, Revision, StoredRecord};
 use super::{lost_version, raised_marking};
 use crate::database::Connection;
+use crate::encryption::seal::Sealer;
 use crate::records::markings::{self, MarkedVersion};
 use crate::restore::erasure_journal::ErasureJournal;
 use crate::restore::restriction_lines::{Restriction, RestrictionLine};
 use crate::restore::{known_restrictions, taken_back};
-use crate::seal::Sealer;
 use crate::sharing::shares;
 
 /// How a new version comes about. The default is a save that ends all shares.

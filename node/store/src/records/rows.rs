@@ -12,9 +12,9 @@ use super::types::{LostVersion, NewRecord, RecordError, RecordState, Revision, S
 use crate::approvals::request_id::{OF_KEY, RequestKind, keep_created};
 use crate::columns::{self, sql_int, sql_limit};
 use crate::database::Connection;
+use crate::encryption::seal::{RecordKey, Sealer};
 use crate::error::StoreError;
 use crate::records::sealed_title;
-use crate::seal::{RecordKey, Sealer};
 use crate::sharing::outbox::lost_copies;
 use crate::sharing::shares::codec;
 use crate::sql::{Row, Value, insert_rows, query, select_in};

@@ -4,8 +4,8 @@ use comity_core::RecordId;
 use comity_core::records::document::{Document, Title};
 
 use crate::database::Connection;
+use crate::encryption::seal::RecordKey;
 use crate::error::StoreError;
-use crate::seal::RecordKey;
 use crate::sql::query;
 
 pub(crate) const TITLE: &str = "title";

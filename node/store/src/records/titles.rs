@@ -11,10 +11,10 @@ use crate::boxed::boxed;
 use crate::columns::{self, sql_int, sql_limit};
 use crate::copies::{Copies, StoredCopy};
 use crate::database::Database;
+use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
 use crate::records::sealed_title::{TITLE, searched};
 use crate::records::{Records, StoredRecord};
-use crate::seal::Sealer;
 use crate::sql::{Row, query};
 
 /// How many titles one statement reads.

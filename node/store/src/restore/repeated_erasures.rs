@@ -4,11 +4,11 @@ use comity_core::Timestamp;
 use comity_core::sharing::share_row::ShareEvent;
 
 use crate::database::Connection;
+use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
 use crate::recalls::{lost_holds, received};
 use crate::restore::erasure_journal::Lines;
 use crate::restore::taken_back;
-use crate::seal::Sealer;
 use crate::sharing::shares;
 
 /// Destroys partners' records, and takes own ones back. Returns how many own ones the database had not taken back.

@@ -6,6 +6,7 @@ use comity_core::Marking;
 use crate::approvals::{self, NewApproval};
 use crate::boxed::boxed;
 use crate::database::Database;
+use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
 use crate::notes::{self, NoteError, StoredNote};
 use crate::open_error::OpenError;
@@ -13,7 +14,6 @@ use crate::records::raised_marking;
 use crate::restore::erasure_journal::ErasureJournal;
 use crate::restore::known_restrictions;
 use crate::restore::restriction_lines::{Restriction, RestrictionLine};
-use crate::seal::Sealer;
 
 #[derive(Debug, Clone)]
 pub struct Restrictions {

@@ -8,11 +8,11 @@ use comity_core::{RecordId, Timestamp, VersionId};
 
 use crate::columns;
 use crate::database::Connection;
+use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
 use crate::records::lost_version;
 use crate::records::rows::{self, LostVersionState};
 use crate::restore::erasure_journal::{ErasureJournal, Lines, TakenBack};
-use crate::seal::Sealer;
 use crate::sharing::outbox::queue;
 use crate::sharing::shares::{self, Pair};
 use crate::sql::{query, select_in};

@@ -5,8 +5,8 @@ use comity_core::{MemberId, RecordId};
 
 use crate::boxed::boxed;
 use crate::database::Database;
+use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
-use crate::seal::Sealer;
 use crate::sharing::{policies, shares};
 use crate::sql::query;
 use crate::{columns, metadata};

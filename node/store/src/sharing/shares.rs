@@ -14,8 +14,8 @@ use comity_core::{MemberId, RecordId, Timestamp};
 use self::table::Rows;
 use crate::columns;
 use crate::database::Connection;
+use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
-use crate::seal::Sealer;
 use crate::sharing::outbox::queue;
 use crate::sql::{query, select_in};
 

@@ -8,9 +8,9 @@ use comity_core::{MemberId, RecordId};
 
 use crate::columns::{self, sql_limit};
 use crate::database::Connection;
+use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
 use crate::records::rows::VIEWS;
-use crate::seal::Sealer;
 use crate::sharing::outbox::markings::Markings;
 use crate::sharing::outbox::types::{DeliveryCandidate, SealedDocuments};
 use crate::sharing::shares::{codec, table};

@@ -1,7 +1,7 @@
 //! The type `Outbox`. Its methods are in the files beside this one.
 
 use crate::database::Database;
-use crate::seal::Sealer;
+use crate::encryption::seal::Sealer;
 use crate::sharing::outbox::markings::Markings;
 
 /// The outboxes of all partners.

@@ -8,8 +8,8 @@ use super::types::{HeldDecisions, HeldRecord, PartyAccess};
 use super::{queue, release, reports};
 use crate::columns::{self, sql_int};
 use crate::database::Connection;
+use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
-use crate::seal::Sealer;
 use crate::sql::{Row, Value, insert_rows, query, select_in};
 
 /// Notes which records a party proved to have. It uses only a few statements, except for lost versions.

@@ -11,8 +11,8 @@ use comity_core::values::canonical;
 use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 
 use crate::columns::{self, sql_int};
+use crate::encryption::seal::RecordKey;
 use crate::error::StoreError;
-use crate::seal::RecordKey;
 use crate::sql::{Row, Value};
 
 const NONE: &str = "none";

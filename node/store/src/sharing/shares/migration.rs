@@ -17,9 +17,9 @@ use super::table::Rows;
 use super::{Pair, end_erased_grants};
 use crate::columns::{self, sql_limit};
 use crate::database::{Connection, Database};
+use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
 use crate::notes;
-use crate::seal::Sealer;
 use crate::sharing::outbox::queue;
 use crate::sql::{Row, query, select_in};
 

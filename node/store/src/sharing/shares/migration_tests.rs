@@ -6,9 +6,9 @@ use sqlx::{AssertSqlSafe, ConnectOptions as _, Connection as _, SqliteConnection
 use tempfile::TempDir;
 
 use super::*;
+use crate::encryption::seal::KeyFile;
 use crate::notes::{NoteKind, StoredNote};
 use crate::schema::{self, LAST_WITHOUT_SHARE};
-use crate::seal::KeyFile;
 use crate::sharing::shares::table;
 use crate::test_store::{TestStore, at, draft, member, record};
 use crate::{NationalStore, StoreLocation, identity};

@@ -11,8 +11,8 @@ use comity_core::{MemberId, RecordId, VersionId};
 use super::codec::{self, INSERT, SEALED, Secrets};
 use crate::columns;
 use crate::database::Connection;
+use crate::encryption::seal::{RecordKey, Sealer};
 use crate::error::StoreError;
-use crate::seal::{RecordKey, Sealer};
 use crate::sql::{Row, insert_rows, select_in};
 
 type Pair = (RecordId, MemberId);

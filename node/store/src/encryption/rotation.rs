@@ -3,10 +3,10 @@
 
 use crate::columns;
 use crate::database::{Connection, Database};
+use crate::encryption::seal::{KEY_ID_BYTES, KeyFile, KeyFileError, Sealer};
 use crate::error::StoreError;
 use crate::identity;
 use crate::open_error::RotationError;
-use crate::seal::{KEY_ID_BYTES, KeyFile, KeyFileError, Sealer};
 use crate::sql::{Builder, query};
 
 /// Keys per transaction. Others can write between two transactions.
