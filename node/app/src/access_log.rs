@@ -26,7 +26,7 @@ use comity_core::{KnownSync, MemberId};
 use comity_store::NationalStore;
 use comity_store::audit::access_log::AccessLog as StoredLog;
 use comity_store::audit::used_keys::UsedKeys;
-use comity_store::metadata::StoreMetadata;
+use comity_store::database::metadata::StoreMetadata;
 
 use crate::access_log::archive_cache::ArchiveCache;
 use crate::access_log::unwritten::Unwritten;

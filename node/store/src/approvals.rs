@@ -26,13 +26,13 @@ pub use types::{
 
 use crate::approvals::request_id::{RequestId, RequestKind};
 use crate::boxed::boxed;
-use crate::columns::{self, sql_limit};
+use crate::database::columns::{self, sql_limit};
+use crate::database::sql::{Row, query};
 use crate::database::{Connection, Database};
 use crate::encryption::seal::{RecordKey, Sealer};
 use crate::error::StoreError;
 use crate::notes::{self, StoredNote};
 use crate::records::{rows, tabling};
-use crate::sql::{Row, query};
 
 /// How many actions of one author may wait at the same time.
 pub const PENDING_MAX_PER_AUTHOR: u64 = 1_000;

@@ -17,13 +17,13 @@ use self::apply::{apply, progress};
 use self::item::open_item;
 pub use self::replaced::FormerConsent;
 use crate::boxed::boxed;
-use crate::columns::{self, sql_int, sql_limit};
 use crate::database::Database;
+use crate::database::columns::{self, sql_int, sql_limit};
+use crate::database::page::Page;
+use crate::database::sql::{Row, query, select_in};
 use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
-use crate::page::Page;
 use crate::records::markings::HiddenMarkings;
-use crate::sql::{Row, query, select_in};
 
 /// The most copies that [`Copies::list`] returns. Each can have a megabyte.
 pub const LIST_MAX_ROWS: usize = 200;

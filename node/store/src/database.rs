@@ -1,5 +1,27 @@
 //! The database: one connection that writes, and a few that only read.
 
+pub(crate) mod backend;
+pub mod changes;
+pub(crate) mod columns;
+pub(crate) mod database_files;
+pub(crate) mod deleted;
+pub(crate) mod identity;
+pub(crate) mod incremental_vacuum;
+pub(crate) mod lease;
+pub(crate) mod location;
+pub(crate) mod lock;
+pub mod metadata;
+pub(crate) mod migration_copy;
+pub(crate) mod page;
+pub(crate) mod reachability;
+pub(crate) mod schema;
+pub(crate) mod server;
+pub(crate) mod sessions;
+pub(crate) mod space;
+pub(crate) mod sql;
+#[cfg(feature = "testing")]
+pub mod write_faults;
+
 use std::future::Future;
 use std::path::Path;
 use std::pin::Pin;
@@ -14,17 +36,16 @@ use sqlx::{ConnectOptions as _, SqlitePool};
 use tokio::sync::{broadcast, oneshot, watch};
 
 use crate::boxed::boxed;
-use crate::changes::{self, ChangeFollower, Scope};
-use crate::database_files::DatabaseFiles;
+use crate::database::changes::{ChangeFollower, Scope};
+use crate::database::database_files::DatabaseFiles;
+use crate::database::lease::{Lease, LeaseEnd};
+use crate::database::reachability::Reachability;
+use crate::database::sessions::{ACQUIRE_TIMEOUT, Sessions};
+pub(crate) use crate::database::sql::{Connection, Dialect};
+use crate::database::sql::{Effect, Raw};
 use crate::error::StoreError;
-use crate::lease::{Lease, LeaseEnd};
 use crate::open_error::OpenError;
-use crate::reachability::Reachability;
 use crate::restore::history;
-use crate::server;
-use crate::sessions::{ACQUIRE_TIMEOUT, Sessions};
-pub(crate) use crate::sql::{Connection, Dialect};
-use crate::sql::{Effect, Raw};
 
 /// The future of what a transaction does.
 pub(crate) type Work<'c, T, E> = Pin<Box<dyn Future<Output = Result<T, E>> + Send + 'c>>;
@@ -58,7 +79,7 @@ pub(crate) struct Database {
     /// Whether a commit failed and [`Database::sync_after_failure`] was not called since.
     is_unsynced: Arc<AtomicBool>,
     #[cfg(feature = "testing")]
-    pub(crate) write_faults: crate::write_faults::WriteFaults,
+    pub(crate) write_faults: crate::database::write_faults::WriteFaults,
 }
 
 #[derive(Debug, Clone)]
@@ -237,7 +258,7 @@ impl Database {
     async fn sync_after_failure(&self, connection: &mut Connection) -> Result<(), StoreError> {
         // PostgreSQL stops if a sync fails, and recovers from what is on disk.
         if self.dialect() == Dialect::Sqlite {
-            let moved = crate::sql::query("PRAGMA wal_checkpoint(TRUNCATE)").fetch_one(connection).await?;
+            let moved = crate::database::sql::query("PRAGMA wal_checkpoint(TRUNCATE)").fetch_one(connection).await?;
             if moved.get::<i64>("busy")? != 0 {
                 return Err(StoreError::Unsynced);
             }
@@ -340,7 +361,7 @@ impl Writing {
         };
         let ended = match done.is_ok() {
             true => self.commit().await,
-            false => crate::sql::query("ROLLBACK").execute(self.connection()?).await.map(drop),
+            false => crate::database::sql::query("ROLLBACK").execute(self.connection()?).await.map(drop),
         };
         match (&done, ended) {
             (_, Ok(())) => self.connection = None,
@@ -359,7 +380,7 @@ impl Writing {
         let connection = self.connection.as_mut().ok_or(StoreError::Interrupted)?;
         let (effect, history) = (connection.take_effect(), self.database.lease.history());
         if effect == Effect::Erased && connection.dialect() == Dialect::Postgres {
-            let note = crate::sql::query(
+            let note = crate::database::sql::query(
                 "INSERT INTO store_note (name, value) VALUES ($1, $2)
                  ON CONFLICT (name) DO UPDATE SET value = excluded.value",
             );
@@ -367,7 +388,7 @@ impl Writing {
         }
         let committed = match (effect != Effect::Unchanged).then(|| history.issue()).flatten() {
             Some(write) => history::commit_as(connection, write).await.map(|()| history.saw(write)),
-            None => crate::sql::query("COMMIT").execute(connection).await.map(drop),
+            None => crate::database::sql::query("COMMIT").execute(connection).await.map(drop),
         };
         // Watchers are told after the commit, so that they can read the change. They are also told of a commit that
         // failed, because it may have been stored.

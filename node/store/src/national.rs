@@ -11,6 +11,7 @@ use comity_core::{KnownSync, MemberId};
 use sqlx::postgres::PgConnectOptions;
 use tokio::sync::watch;
 
+use crate::approvals;
 use crate::approvals::Approvals;
 use crate::approvals::answered::AnsweredCalls;
 use crate::approvals::ticks::Ticks;
@@ -20,14 +21,16 @@ use crate::audit::witness::Witness;
 use crate::backup::scratch;
 use crate::boxed::boxed;
 use crate::copies::{Copies, unconfirmed};
+use crate::database::lease::{Lease, LeaseEnd};
+use crate::database::location::StoreLocation;
+use crate::database::lock::{Lock, create_private};
+use crate::database::metadata::StoreMetadata;
+use crate::database::space::Space;
 use crate::database::{Database, Dialect};
+use crate::database::{identity, incremental_vacuum, schema};
 use crate::encryption::rotation;
 use crate::encryption::seal::{KeyFile, Sealer};
 use crate::error::StoreError;
-use crate::lease::{Lease, LeaseEnd};
-use crate::location::StoreLocation;
-use crate::lock::{Lock, create_private};
-use crate::metadata::StoreMetadata;
 use crate::notes::{NoteStore, gap_notes};
 use crate::official::OfficialLists;
 use crate::open_error::{OpenError, RotationError};
@@ -48,8 +51,6 @@ use crate::sharing::outbox::Outbox;
 use crate::sharing::party_groups::PartyGroups;
 use crate::sharing::policies::Policies;
 use crate::sharing::shares;
-use crate::space::Space;
-use crate::{approvals, identity, incremental_vacuum, schema};
 
 /// The national store. Clones share one store.
 #[derive(Debug, Clone)]
@@ -247,12 +248,12 @@ impl NationalStore {
     }
 
     /// Tells which records the transactions of [`Self::watch_changes`] have changed.
-    pub fn follow_changes(&self) -> crate::changes::ChangeFollower {
+    pub fn follow_changes(&self) -> crate::database::changes::ChangeFollower {
         self.inner.database.follow_changes()
     }
 
     #[cfg(feature = "testing")]
-    pub fn write_faults(&self) -> &crate::write_faults::WriteFaults {
+    pub fn write_faults(&self) -> &crate::database::write_faults::WriteFaults {
         &self.inner.database.write_faults
     }
 

@@ -264,7 +264,7 @@ async fn a_statement_that_the_server_works_on_has_no_time_limit_on_postgres() {
     let test = TestStore::at_server(Some(url)).await;
     let mut connection = test.store.inner.database.read().await.unwrap();
     // Longer than a silent server is waited for.
-    crate::sql::query("SELECT pg_sleep(12)").execute(&mut connection).await.unwrap();
+    crate::database::sql::query("SELECT pg_sleep(12)").execute(&mut connection).await.unwrap();
 }
 
 #[tokio::test]
@@ -274,17 +274,19 @@ async fn a_statement_that_keeps_the_writer_is_reported_until_it_ends_on_postgres
     let test = TestStore::at_server(Some(url)).await;
     let (database, log) = (&test.store.inner.database, test.store.access_log());
     let mut writer = database.writer().await.unwrap();
-    let backend = crate::sql::query("SELECT CAST(pg_backend_pid() AS BIGINT) AS pid").fetch_one(&mut writer).await;
+    let backend =
+        crate::database::sql::query("SELECT CAST(pg_backend_pid() AS BIGINT) AS pid").fetch_one(&mut writer).await;
     let pid: i64 = backend.unwrap().get("pid").unwrap();
     let administrator = async {
         let stalled = Some(crate::audit::access_log::WriteProblem::ServerStalled);
         wait_until("the report", async || log.write_problem() == stalled).await;
         let mut reader = database.read().await.unwrap();
         assert_eq!(log.write_problem(), stalled, "a read does not end it");
-        let cancel = crate::sql::query("SELECT pg_cancel_backend(CAST($1 AS INTEGER))").bind(pid);
+        let cancel = crate::database::sql::query("SELECT pg_cancel_backend(CAST($1 AS INTEGER))").bind(pid);
         cancel.execute(&mut reader).await.unwrap();
     };
-    let (slept, ()) = tokio::join!(crate::sql::query("SELECT pg_sleep(600)").execute(&mut writer), administrator);
+    let (slept, ()) =
+        tokio::join!(crate::database::sql::query("SELECT pg_sleep(600)").execute(&mut writer), administrator);
     assert!(slept.is_err());
     assert_eq!(log.write_problem(), None);
 }

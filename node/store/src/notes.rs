@@ -12,12 +12,12 @@ use comity_core::{SpiffeId, Timestamp};
 pub use kind::{ErasedBy, NoteKind};
 
 use crate::boxed::boxed;
-use crate::columns::{self, sql_int, sql_limit};
+use crate::database::columns::{self, sql_int, sql_limit};
+use crate::database::sql::{Row, query, select_in};
 use crate::database::{Connection, Database};
 use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
 use crate::records::rows;
-use crate::sql::{Row, query, select_in};
 
 /// The most matters of one kind. A matter is what a note is about, such as a gap or a record.
 pub const MATTERS_MAX: usize = 100_000;

@@ -15,12 +15,12 @@ pub use import::Import;
 pub use types::{Change, ImportError, Imported, LastImport, ListSettings, NewSnapshot, Snapshot, Version};
 
 use crate::boxed::boxed;
-use crate::columns::{self, sql_int, sql_limit};
 use crate::database::Database;
+use crate::database::columns::{self, sql_int, sql_limit};
+use crate::database::sql::{Row, query};
 use crate::error::StoreError;
 use crate::official::changes::{changes, designation};
 use crate::official::types::snapshot;
-use crate::sql::{Row, query};
 
 #[derive(Debug, Clone)]
 pub struct OfficialLists {

@@ -22,7 +22,8 @@ pub use types::{
 
 use self::reasons::ReasonOf;
 use crate::boxed::boxed;
-use crate::columns::{self, sql_int, sql_limit};
+use crate::database::columns::{self, sql_int, sql_limit};
+use crate::database::sql::{Row, query};
 use crate::database::{Connection, Database};
 use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
@@ -31,7 +32,6 @@ use crate::restore::erasure_journal::ErasureJournal;
 use crate::restore::{lost, taken_back};
 use crate::sharing::outbox::queue;
 use crate::sharing::shares;
-use crate::sql::{Row, query};
 
 /// After this time without an answer, a recall is sent to the party again.
 const ANSWER_MAX_MICROS: i64 = 60_000_000;

@@ -35,16 +35,16 @@ pub use types::{
 
 use self::revising::{Change, revise};
 use crate::boxed::boxed;
-use crate::columns::{self, sql_limit};
+use crate::database::columns::{self, sql_limit};
+use crate::database::page::Page;
+use crate::database::sql::{query, select_in};
 use crate::database::{Connection, Database};
 use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
 use crate::notes::{self, StoredNote};
-use crate::page::Page;
 use crate::restore::erasure_journal::ErasureJournal;
 use crate::restore::taken_back;
 use crate::sharing::shares;
-use crate::sql::{query, select_in};
 
 /// The most records that [`Records::list`] returns. Each can have half a megabyte.
 pub const LIST_MAX_ROWS: usize = 200;

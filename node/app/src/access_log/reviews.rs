@@ -6,7 +6,7 @@ use comity_core::messages::reason::Reason;
 use comity_core::values::canonical;
 use comity_core::values::quarter::Quarter;
 use comity_core::{FieldProblem, SpiffeId, Timestamp, Violations};
-use comity_store::metadata::StoreMetadata;
+use comity_store::database::metadata::StoreMetadata;
 
 use crate::access_log::AccessLog;
 use crate::boxed::boxed;

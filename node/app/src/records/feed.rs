@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use comity_core::list::{BallotId, ListState};
 use comity_core::{RecordId, SpiffeId};
-use comity_store::changes::ChangeFollower;
+use comity_store::database::changes::ChangeFollower;
 use tokio::sync::watch;
 use tokio::time::{Instant, Interval, MissedTickBehavior, interval};
 

@@ -10,11 +10,11 @@ use tokio::sync::Notify;
 
 use crate::approvals::request_id::{self, ANSWER, DIGEST, RequestKind};
 use crate::boxed::boxed;
-use crate::columns;
 use crate::database::Database;
+use crate::database::columns;
+use crate::database::sql::query;
 use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
-use crate::sql::query;
 
 /// The answers, by caller and by the id that the caller gave the request. The store does not read their content.
 #[derive(Debug, Clone)]

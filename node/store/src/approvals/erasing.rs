@@ -11,11 +11,11 @@ use crate::approvals::items::{ITEM_OUTCOME, number};
 use crate::approvals::outcome::StoredOutcome;
 use crate::approvals::types::{Approval, ApprovalState};
 use crate::approvals::{OUTCOME, PAYLOAD, SUMMARY, key_of, read};
-use crate::columns;
 use crate::database::Connection;
+use crate::database::columns;
+use crate::database::sql::query;
 use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
-use crate::sql::query;
 
 /// Reads all approvals, because only their encrypted actions say which records they are about.
 pub(crate) async fn erase_texts(

@@ -11,10 +11,10 @@ use crate::approvals::outcome::StoredOutcome;
 use crate::approvals::types::{Approval, ApprovalError, ApprovalSignature, ItemResult};
 use crate::approvals::{Approvals, claim, key_of, read_signature, require_pending};
 use crate::boxed::boxed;
-use crate::columns::{self, sql_int};
 use crate::database::Connection;
+use crate::database::columns::{self, sql_int};
+use crate::database::sql::{Row, Value, insert_rows, query};
 use crate::error::StoreError;
-use crate::sql::{Row, Value, insert_rows, query};
 
 pub(super) const ITEM_OUTCOME: &str = "item outcome";
 const INSERT: &str = "INSERT INTO approval_item (approval, number, state, outcome)";

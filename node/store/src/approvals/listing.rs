@@ -5,9 +5,9 @@ use comity_core::approvals::approval::ApprovalKind;
 
 use super::{Approval, ApprovalState, Approvals, read};
 use crate::boxed::boxed;
-use crate::columns;
+use crate::database::columns;
+use crate::database::page::Page;
 use crate::error::StoreError;
-use crate::page::Page;
 
 impl Approvals {
     /// Approvals, newest first, from below position `before` on: those in one state, or all. Expired ones are listed as `pending`.

@@ -5,9 +5,9 @@ use comity_core::values::canonical::Hex32;
 use comity_core::{SpiffeId, sha256};
 
 use crate::database::Connection;
+use crate::database::sql::query;
 use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
-use crate::sql::query;
 
 pub(crate) const ANSWER: &str = "answer";
 pub(crate) const DIGEST: &str = "digest";

@@ -6,10 +6,10 @@ use comity_core::messages::task::Tick;
 use comity_core::{SpiffeId, Timestamp};
 
 use crate::boxed::boxed;
-use crate::columns;
 use crate::database::Database;
+use crate::database::columns;
+use crate::database::sql::{insert_rows, query};
 use crate::error::StoreError;
-use crate::sql::{insert_rows, query};
 
 #[derive(Debug, Clone)]
 pub struct Ticks {

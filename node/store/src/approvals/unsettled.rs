@@ -8,9 +8,9 @@ use crate::approvals::items::number;
 use crate::approvals::types::{Approval, ApprovalError, ApprovalState};
 use crate::approvals::{Approvals, read, require, set_state, state_after};
 use crate::boxed::boxed;
-use crate::columns;
+use crate::database::columns;
+use crate::database::sql::query;
 use crate::error::StoreError;
-use crate::sql::query;
 
 impl Approvals {
     /// The approvals that are pending after an attempt which may have taken effect, and those with a late effect.

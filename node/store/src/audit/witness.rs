@@ -8,10 +8,10 @@ use comity_core::signatures::checkpoint::{Checkpoint, SignedCheckpoint};
 use comity_core::{MemberId, Timestamp};
 
 use crate::boxed::boxed;
-use crate::columns::{self, sql_int, sql_limit};
+use crate::database::columns::{self, sql_int, sql_limit};
+use crate::database::sql::{Row, query};
 use crate::database::{Connection, Database};
 use crate::error::StoreError;
-use crate::sql::{Row, query};
 
 /// The most contradictions that are kept for one member.
 pub const CONFLICTS_MAX: i64 = 1_000;

@@ -11,10 +11,10 @@ use sqlx::{Connection as _, PgConnection, SqliteConnection};
 use crate::backup::inspect::read_only;
 use crate::boxed::boxed;
 use crate::database::Dialect;
+use crate::database::location::StoreLocation;
+use crate::database::reachability::{Reachability, close, in_time};
+use crate::database::schema::migrations;
 use crate::error::StoreError;
-use crate::location::StoreLocation;
-use crate::reachability::{Reachability, close, in_time};
-use crate::schema::migrations;
 
 const FIGURES: &str = "SELECT (SELECT COUNT(*) FROM record WHERE LENGTH(seal_key) > 0),
     (SELECT record FROM access_leaf ORDER BY n DESC LIMIT 1)";

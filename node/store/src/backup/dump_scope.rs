@@ -5,9 +5,9 @@ use sqlx::PgConnection;
 
 use crate::backup::contents::{ANY_RECORD_OR_COPY, tables_of};
 use crate::boxed::boxed;
+use crate::database::location::StoreLocation;
+use crate::database::reachability::{Reachability, close, in_time};
 use crate::error::StoreError;
-use crate::location::StoreLocation;
-use crate::reachability::{Reachability, close, in_time};
 
 /// The schema's name, the store's version, and the names of all that has rows in that schema.
 const SCHEMA: &str = "SELECT CAST(n.nspname AS TEXT), (SELECT MAX(version) FROM _sqlx_migrations),

@@ -8,13 +8,13 @@ use sqlx::sqlite::SqliteConnectOptions;
 use sqlx::{ConnectOptions as _, Connection as _, SqliteConnection};
 
 use crate::backup::damage;
+use crate::database::identity::KEY_CHECK;
+use crate::database::location::StoreLocation;
+use crate::database::reachability::{Reachability, close, in_time};
+use crate::database::schema::SCHEMA_VERSION;
 use crate::encryption::seal::{KeyFile, KeyFileError, Sealer};
 use crate::error::StoreError;
-use crate::identity::KEY_CHECK;
-use crate::location::StoreLocation;
 use crate::open_error::OpenError;
-use crate::reachability::{Reachability, close, in_time};
-use crate::schema::SCHEMA_VERSION;
 
 const IDENTITY: &str =
     "SELECT member, federation, key_check, (SELECT MAX(version) FROM _sqlx_migrations) AS version FROM store_identity";

@@ -11,7 +11,7 @@ use sqlx::postgres::PgSslMode;
 use url::Url;
 use zeroize::Zeroizing;
 
-use crate::location::{Resolved, parse};
+use crate::database::location::{Resolved, parse};
 use crate::open_error::{OpenError, UrlError};
 
 /// The settings of a connection, as the variables that libpq reads.

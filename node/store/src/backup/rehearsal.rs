@@ -8,13 +8,13 @@ use comity_core::values::canonical::Hex32;
 use crate::backup::damage;
 use crate::backup::inspect::first_damage;
 use crate::boxed::boxed;
-use crate::columns::PAGE_MAX_ROWS;
+use crate::database::columns::PAGE_MAX_ROWS;
+use crate::database::location::StoreLocation;
+use crate::database::reachability::{Reachability, close};
 use crate::encryption::seal::{KeyFile, Sealer};
 use crate::error::StoreError;
-use crate::location::StoreLocation;
 use crate::national::NationalStore;
 use crate::open_error::OpenError;
-use crate::reachability::{Reachability, close};
 
 /// What the rehearsal could read. It names no record, because administrators may know of none.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

@@ -10,11 +10,11 @@ use sqlx::{AssertSqlSafe, PgConnection};
 use crate::backup::contents::tables_of;
 use crate::backup::dump_scope::quoted;
 use crate::boxed::boxed;
+use crate::database::location::StoreLocation;
+use crate::database::reachability::{Reachability, close};
+use crate::database::schema::{LAST_WITHOUT_SHARE, SCHEMA_VERSION};
+use crate::database::sql::{Connection, query};
 use crate::error::StoreError;
-use crate::location::StoreLocation;
-use crate::reachability::{Reachability, close};
-use crate::schema::{LAST_WITHOUT_SHARE, SCHEMA_VERSION};
-use crate::sql::{Connection, query};
 
 /// A lock of this kind belongs to one database. The number is "comity" in ASCII.
 const TRY_LOCK: &str = "SELECT pg_try_advisory_lock(109330311443577)";

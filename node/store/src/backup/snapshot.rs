@@ -17,11 +17,11 @@ use tokio::runtime::Runtime;
 use zeroize::Zeroizing;
 
 use crate::backup::damage;
+use crate::database::sql::{Connection, Raw, Row, query};
+use crate::database::{columns, identity, schema};
 use crate::encryption::seal::{KeyFile, KeyFileError, Sealer};
 use crate::error::StoreError;
 use crate::open_error::OpenError;
-use crate::sql::{Connection, Raw, Row, query};
-use crate::{columns, identity, schema};
 
 /// The pause in which the node writes, before the next attempt.
 const AGAIN_AFTER: Duration = Duration::from_millis(200);

@@ -8,12 +8,12 @@ use comity_core::{Marking, MemberId, RecordId, RecordKind, Timestamp, VersionId}
 
 use super::item::{discover_of, open_item, seal_item};
 use super::replaced;
-use crate::columns::{self, sql_int};
 use crate::database::Connection;
+use crate::database::columns::{self, sql_int};
+use crate::database::sql::{Value, insert_rows, query, select_in};
 use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
 use crate::records::markings::{self, MarkedVersion};
-use crate::sql::{Value, insert_rows, query, select_in};
 
 /// A verified page, to be stored.
 #[derive(Debug, Clone)]

@@ -3,10 +3,10 @@
 use comity_core::sharing::view::{Change, DiscoverView, PageItem, SealedItem, ViewName};
 use comity_core::values::canonical::Hex32;
 
-use crate::columns;
+use crate::database::columns;
+use crate::database::sql::Row;
 use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
-use crate::sql::Row;
 
 const ITEM: &str = "item";
 

@@ -5,9 +5,9 @@ use comity_core::MemberId;
 
 use super::Copies;
 use crate::boxed::boxed;
-use crate::columns::{self, sql_limit};
+use crate::database::columns::{self, sql_limit};
+use crate::database::sql::query;
 use crate::error::StoreError;
-use crate::sql::query;
 
 impl Copies {
     /// The numbers of the newest items of an originator that were refused, and that no later one has replaced.

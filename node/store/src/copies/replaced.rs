@@ -5,12 +5,12 @@ use comity_core::sharing::view::{Change, ItemDocument, PageItem, ViewName};
 use comity_core::{Marking, RecordId, Timestamp};
 
 use super::item::{discover_of, open_item, seal_item};
-use crate::columns;
 use crate::database::Connection;
+use crate::database::columns;
+use crate::database::sql::{Value, insert_rows, query, select_in};
 use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
 use crate::records::markings;
-use crate::sql::{Value, insert_rows, query, select_in};
 
 const PURPOSE: &str = "purpose";
 

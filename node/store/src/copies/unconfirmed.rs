@@ -3,11 +3,11 @@
 
 use comity_core::MemberId;
 
-use crate::columns;
+use crate::database::columns;
+use crate::database::sql::query;
 use crate::database::{Connection, Database};
 use crate::error::StoreError;
 use crate::records::markings::HiddenMarkings;
-use crate::sql::query;
 
 /// Hides the copies of every originator.
 pub(crate) async fn hide_all(connection: &mut Connection) -> Result<(), StoreError> {

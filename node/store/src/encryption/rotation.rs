@@ -1,13 +1,13 @@
 //! Replaces the store's key. The new key is on disk before anything is encrypted with it, and the old key is deleted when nothing is
 //! encrypted with it any more. If a crash interrupts this, it is completed when the store is opened.
 
-use crate::columns;
+use crate::database::columns;
+use crate::database::identity;
+use crate::database::sql::{Builder, query};
 use crate::database::{Connection, Database};
 use crate::encryption::seal::{KEY_ID_BYTES, KeyFile, KeyFileError, Sealer};
 use crate::error::StoreError;
-use crate::identity;
 use crate::open_error::RotationError;
-use crate::sql::{Builder, query};
 
 /// Keys per transaction. Others can write between two transactions.
 const STEP_ROWS: i64 = 500;

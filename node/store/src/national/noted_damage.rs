@@ -4,9 +4,9 @@ use comity_core::RecordId;
 
 use super::NationalStore;
 use crate::boxed::boxed;
-use crate::columns;
+use crate::database::columns;
+use crate::database::sql::query;
 use crate::error::StoreError;
-use crate::sql::query;
 
 impl NationalStore {
     /// Forgets the damage of each record, copy and approval that can be read again, or is gone.

@@ -11,11 +11,11 @@ use serde::{Deserialize, Serialize};
 
 use super::{ErasedBy, NoteKind, NoteStore, StoredNote, insert, read};
 use crate::boxed::boxed;
-use crate::columns;
+use crate::database::columns;
+use crate::database::sql::{query, select_in};
 use crate::database::{Connection, Database};
 use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
-use crate::sql::{query, select_in};
 
 /// The name of the entry in `store_note` that says that notes may still have the subject's name.
 const HAS_NAMES: &str = "gap_notes_have_names";

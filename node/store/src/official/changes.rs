@@ -3,11 +3,11 @@
 use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::Slug;
 
-use crate::columns::{self, sql_int, sql_limit};
 use crate::database::Connection;
+use crate::database::columns::{self, sql_int, sql_limit};
+use crate::database::sql::{Row, query};
 use crate::error::StoreError;
 use crate::official::types::Change;
-use crate::sql::{Row, query};
 
 pub(super) async fn changes(
     connection: &mut Connection,

@@ -11,12 +11,12 @@ use comity_core::values::canonical;
 use tokio::sync::{Mutex, OwnedMutexGuard};
 
 use crate::boxed::boxed;
-use crate::columns::{self, sql_int};
+use crate::database::columns::{self, sql_int};
+use crate::database::sql::{Value, insert_rows, query};
 use crate::database::{Connection, Database};
 use crate::error::StoreError;
 use crate::official::changes::changes;
 use crate::official::types::{ImportError, Imported, LastImport, NewSnapshot, RECORDS_MAX, Snapshot, snapshot};
-use crate::sql::{Value, insert_rows, query};
 
 /// How many rows are read at a time.
 const STEP_ROWS: i64 = 10_000;

@@ -5,11 +5,11 @@ use std::collections::BTreeMap;
 use comity_core::subjects::subject::Slug;
 
 use crate::boxed::boxed;
-use crate::columns;
+use crate::database::columns;
+use crate::database::sql::{Row, query};
 use crate::error::StoreError;
 use crate::official::OfficialLists;
 use crate::official::types::{LastImport, ListSettings};
-use crate::sql::{Row, query};
 
 impl OfficialLists {
     /// Each list's last import and its settings.

@@ -7,9 +7,9 @@ use comity_core::subjects::subject::Slug;
 use comity_core::values::edtf::PartialDate;
 use comity_core::{MemberId, SpiffeId, Timestamp};
 
-use crate::columns;
+use crate::database::columns;
+use crate::database::sql::Row;
 use crate::error::StoreError;
-use crate::sql::Row;
 
 /// The most designations of a list. The largest official one has about 18,000.
 pub(super) const RECORDS_MAX: usize = 500_000;

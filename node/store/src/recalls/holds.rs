@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 use comity_core::{RecordId, SpiffeId, Timestamp};
 
 use super::reasons::{self, ReasonOf};
-use crate::columns;
 use crate::database::Connection;
+use crate::database::columns;
+use crate::database::sql::query;
 use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
 use crate::records::markings::{self, MarkedVersion};
-use crate::sql::query;
 
 /// The reason why a copy may not be destroyed when it is recalled, and the two people who decided so.
 #[derive(Debug, Clone, PartialEq, Eq)]

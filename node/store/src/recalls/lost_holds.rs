@@ -5,13 +5,13 @@ use comity_core::{RecordId, Timestamp};
 use super::holds::{self, CopyHold};
 use super::reasons::ReasonOf;
 use super::received;
-use crate::columns;
 use crate::database::Connection;
+use crate::database::columns;
+use crate::database::sql::query;
 use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
 use crate::restore::known_restrictions;
 use crate::restore::restriction_lines::{Restriction, RestrictionLine, unknown_person};
-use crate::sql::query;
 
 /// It is part of the answer to a recall.
 const LOST_REASON: &str = "reason lost in a restore";

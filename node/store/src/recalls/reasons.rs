@@ -2,11 +2,11 @@
 
 use comity_core::{MemberId, RecordId};
 
-use crate::columns;
+use crate::database::columns;
+use crate::database::sql::{Row, query};
 use crate::database::{Connection, Database};
 use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
-use crate::sql::{Row, query};
 
 const REASON: &str = "reason";
 

@@ -7,8 +7,9 @@ use super::holds::{self, CopyHold, RetainedCopy};
 use super::reasons::{self, ReasonOf};
 use super::types::{NewAnswer, NewReceivedRecall, ReceivedRecall, TakenRecall};
 use crate::boxed::boxed;
-use crate::columns::{self, sql_int, sql_limit};
 use crate::copies::replaced;
+use crate::database::columns::{self, sql_int, sql_limit};
+use crate::database::sql::{Row, query};
 use crate::database::{Connection, Database};
 use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
@@ -16,7 +17,6 @@ use crate::records::markings;
 use crate::restore::erasure_journal::ErasureJournal;
 use crate::restore::known_restrictions;
 use crate::restore::restriction_lines::{Restriction, RestrictionLine};
-use crate::sql::{Row, query};
 
 /// Recalls by partners, and the reasons why some copies may not be destroyed.
 #[derive(Debug, Clone)]

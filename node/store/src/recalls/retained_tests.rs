@@ -61,7 +61,8 @@ async fn a_retained_copy_keeps_each_version_that_is_replaced_or_retracted() {
     test.store.received_recalls().lift_hold(record("DE", 1)).await.unwrap();
     assert_eq!(kept(&test).await, None);
     assert!(copies.get(record("DE", 1)).await.unwrap().is_some(), "what is released today stays");
-    let rows = crate::sql::query("SELECT id FROM copy_retained").fetch_all(&mut copies.read_raw().await).await;
+    let rows =
+        crate::database::sql::query("SELECT id FROM copy_retained").fetch_all(&mut copies.read_raw().await).await;
     assert!(rows.unwrap().is_empty());
 }
 

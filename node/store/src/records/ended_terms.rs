@@ -6,13 +6,13 @@ use std::collections::BTreeMap;
 use comity_core::sharing::share_terms::EndedTerms;
 use comity_core::{MemberId, RecordId};
 
-use crate::columns;
 use crate::database::Connection;
+use crate::database::columns;
+use crate::database::sql::{Row, select_in};
 use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
 use crate::sharing::shares::codec::KEPT;
 use crate::sharing::shares::table::pair_of;
-use crate::sql::{Row, select_in};
 
 /// The kept terms of one record.
 pub type EndedTermsByParty = BTreeMap<MemberId, EndedTerms>;

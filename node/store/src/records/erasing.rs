@@ -15,7 +15,8 @@ use comity_core::{RecordId, SpiffeId, Timestamp, VersionId};
 
 use crate::approvals::request_id::{self, ANSWER, NEVER_DELETED};
 use crate::boxed::boxed;
-use crate::columns;
+use crate::database::columns;
+use crate::database::sql::{query, select_in};
 use crate::database::{Connection, Database, Dialect};
 use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
@@ -25,7 +26,6 @@ use crate::records::{RecordError, Revision, rows};
 use crate::restore::erasure_journal::ErasureJournal;
 use crate::sharing::outbox::queue;
 use crate::sharing::shares;
-use crate::sql::{query, select_in};
 use crate::{approvals, recalls};
 
 /// Erases own records, and knows which are erased.

@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use comity_core::Timestamp;
 
 use crate::boxed::boxed;
-use crate::columns;
 use crate::database::Database;
+use crate::database::columns;
+use crate::database::sql::query;
 use crate::error::StoreError;
-use crate::sql::query;
 
 #[derive(Debug, Clone)]
 pub struct FeedSteps {

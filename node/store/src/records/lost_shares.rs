@@ -6,13 +6,13 @@ use comity_core::sharing::share_terms::ShareTerms;
 use comity_core::{MemberId, RecordId};
 
 use super::rows;
-use crate::columns;
 use crate::database::Connection;
+use crate::database::columns;
+use crate::database::sql::query;
 use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
 use crate::sharing::shares::codec::PURPOSE;
 use crate::sharing::shares::table::pair_of;
-use crate::sql::query;
 
 pub(crate) const ALL: &str = "SELECT s.record, s.party FROM share s WHERE s.reported_version IS NOT NULL
     AND s.reported_version = (SELECT version FROM record r WHERE r.id = s.record)";

@@ -7,13 +7,13 @@ use comity_core::sharing::share_row::ShareEvent;
 
 use super::rows::{self, LostVersionState};
 use super::types::{LostVersion, RecordError, StoredRecord};
-use crate::columns;
 use crate::database::Connection;
+use crate::database::columns;
+use crate::database::sql::select_in;
 use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
 use crate::restore::erasure_journal::ErasureJournal;
 use crate::sharing::shares;
-use crate::sql::select_in;
 
 /// Those of the records that have a [`LostVersion`].
 pub(super) async fn among(connection: &mut Connection, records: &[RecordId]) -> Result<Vec<RecordId>, StoreError> {

@@ -2,14 +2,14 @@
 //!
 //! A document that cannot be read is skipped, so that it does not keep the node from starting.
 
-use crate::columns;
 use crate::copies::{self, apply::marked_version};
+use crate::database::columns;
+use crate::database::sql::query;
 use crate::database::{Connection, Database};
 use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
 use crate::records::markings::{self, MarkedVersion};
 use crate::records::rows;
-use crate::sql::query;
 
 /// How many positions of records and of copies one transaction covers.
 const STEP: usize = 200;

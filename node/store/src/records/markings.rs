@@ -7,10 +7,10 @@ use comity_core::values::canonical;
 use comity_core::{Marking, RecordId, Timestamp, VersionId};
 
 use crate::boxed::boxed;
-use crate::columns;
+use crate::database::columns;
+use crate::database::sql::{Row, Value, insert_rows, query, select_in};
 use crate::database::{Connection, Database};
 use crate::error::StoreError;
-use crate::sql::{Row, Value, insert_rows, query, select_in};
 
 /// The markings that this store knows.
 #[derive(Debug, Clone)]

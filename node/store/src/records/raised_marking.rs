@@ -6,11 +6,11 @@ use comity_core::{Marking, VersionId};
 use super::types::{RecordState, Revision, StoredRecord};
 use super::{lost_version, rows};
 use crate::database::Connection;
+use crate::database::sql::query;
 use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
 use crate::records::markings;
 use crate::restore::restriction_lines::{Restriction, RestrictionLine};
-use crate::sql::query;
 
 /// Whether somebody could have the old version who may not have the new one. A national wording may mean a higher tier.
 pub(super) fn is_raised(old: &Marking, new: &Marking) -> bool {
@@ -39,7 +39,7 @@ pub(crate) async fn replace(
     document.set_marking(marking);
     let delete = query("DELETE FROM record_version WHERE record = $1 AND version = $2 RETURNING author");
     let deleted = delete.bind(record.to_string()).bind(row.version.to_string()).fetch_one(&mut *connection).await?;
-    let author = crate::columns::parsed(&deleted, "author")?;
+    let author = crate::database::columns::parsed(&deleted, "author")?;
     // This version is never sent, so its salts hide nothing.
     let revision = Revision { version: row.version, document, author, at: row.written, salts: [Hex32([0; 32]); 2] };
     rows::insert_version(connection, &key, record, row.ordinal, &revision).await?;

@@ -10,14 +10,14 @@ use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 
 use super::types::{LostVersion, NewRecord, RecordError, RecordState, Revision, StoredRecord, VersionInfo};
 use crate::approvals::request_id::{OF_KEY, RequestKind, keep_created};
-use crate::columns::{self, sql_int, sql_limit};
 use crate::database::Connection;
+use crate::database::columns::{self, sql_int, sql_limit};
+use crate::database::sql::{Row, Value, insert_rows, query, select_in};
 use crate::encryption::seal::{RecordKey, Sealer};
 use crate::error::StoreError;
 use crate::records::sealed_title;
 use crate::sharing::outbox::lost_copies;
 use crate::sharing::shares::codec;
-use crate::sql::{Row, Value, insert_rows, query, select_in};
 
 const DOCUMENT: &str = "document";
 pub(crate) const VIEWS: &str = "views";

@@ -4,9 +4,9 @@ use comity_core::RecordId;
 use comity_core::records::document::{Document, Title};
 
 use crate::database::Connection;
+use crate::database::sql::query;
 use crate::encryption::seal::RecordKey;
 use crate::error::StoreError;
-use crate::sql::query;
 
 pub(crate) const TITLE: &str = "title";
 

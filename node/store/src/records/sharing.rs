@@ -8,8 +8,9 @@ use comity_core::sharing::share_row::{ShareCap, ShareEvent};
 use comity_core::{MemberId, RecordId, Timestamp};
 
 use crate::boxed::boxed;
-use crate::columns;
 use crate::database::Connection;
+use crate::database::columns;
+use crate::database::sql::query;
 use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
 use crate::records::later_decisions::{self, LaterDecision};
@@ -22,7 +23,6 @@ use crate::sharing::outbox::refused;
 use crate::sharing::shares;
 use crate::sharing::shares::Pair;
 use crate::sharing::shares::table::pair_of;
-use crate::sql::query;
 
 pub(crate) const CAPPED: &str = "SELECT record, party, cap_number FROM share WHERE cap_number IS NOT NULL";
 

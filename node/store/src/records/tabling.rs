@@ -7,10 +7,10 @@ use comity_core::{RecordId, Timestamp, VersionId};
 
 use crate::boxed::boxed;
 use crate::database::Connection;
+use crate::database::sql::{query, select_in};
 use crate::error::StoreError;
 use crate::records::types::{RecordError, RecordState, StoredRecord};
 use crate::records::{Records, rows};
-use crate::sql::{query, select_in};
 
 impl Records {
     /// Marks these versions as being tabled by an approval, in one transaction. Returns those that cannot be marked,

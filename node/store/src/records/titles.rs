@@ -8,14 +8,14 @@ use comity_core::sharing::view::{Change, ReadView, ViewName};
 use comity_core::{RecordId, RecordKind};
 
 use crate::boxed::boxed;
-use crate::columns::{self, sql_int, sql_limit};
 use crate::copies::{Copies, StoredCopy};
 use crate::database::Database;
+use crate::database::columns::{self, sql_int, sql_limit};
+use crate::database::sql::{Row, query};
 use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
 use crate::records::sealed_title::{TITLE, searched};
 use crate::records::{Records, StoredRecord};
-use crate::sql::{Row, query};
 
 /// How many titles one statement reads.
 const STEP_ROWS: usize = 1_000;

@@ -7,12 +7,12 @@ use std::ops::RangeInclusive;
 use comity_core::{Marking, RecordId, SpiffeId, Timestamp};
 
 use crate::boxed::boxed;
-use crate::columns;
+use crate::database::columns;
+use crate::database::sql::{Builder, Row, query};
 use crate::error::StoreError;
 use crate::records::Records;
 use crate::records::markings;
 use crate::records::types::RecordState;
-use crate::sql::{Builder, Row, query};
 
 /// The most ids in one SQL statement.
 const IDS_PER_STATEMENT: usize = 500;

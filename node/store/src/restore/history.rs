@@ -15,10 +15,10 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use comity_core::values::canonical::{self, Hex32};
 use serde::{Deserialize, Serialize};
 
-use crate::columns;
+use crate::database::columns;
+use crate::database::sql::{Connection, Dialect, Row, query};
 use crate::error::StoreError;
 use crate::open_error::OpenError;
-use crate::sql::{Connection, Dialect, Row, query};
 
 /// The file has a fixed length of less than a sector, so that one write replaces all of it.
 const FILE_BYTES: usize = 256;

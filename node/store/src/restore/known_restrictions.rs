@@ -8,12 +8,12 @@ use std::collections::BTreeSet;
 use comity_core::sha256;
 use comity_core::values::canonical::Hex32;
 
-use crate::columns;
 use crate::database::Connection;
+use crate::database::columns;
+use crate::database::sql::{Value, insert_rows, select_in};
 use crate::error::StoreError;
 use crate::restore::erasure_journal::ErasureJournal;
 use crate::restore::restriction_lines::RestrictionLine;
-use crate::sql::{Value, insert_rows, select_in};
 
 /// Writes the lines of restrictions that this transaction stores. Call it last: if the transaction fails all the same,
 /// the next start makes stand-ins.

@@ -9,7 +9,8 @@ use comity_core::{MemberId, RecordId, Timestamp};
 
 use crate::audit::access_log::AccessLogError;
 use crate::boxed::boxed;
-use crate::columns;
+use crate::database::columns;
+use crate::database::sql::query;
 use crate::error::StoreError;
 use crate::national::NationalStore;
 use crate::open_error::OpenError;
@@ -18,7 +19,6 @@ use crate::restore::erasure_journal::{is_whole, parse_share};
 use crate::restore::{repeated_erasures, taken_back};
 use crate::sharing::shares::table::Rows;
 use crate::sharing::shares::{self, Pair};
-use crate::sql::query;
 
 /// What became of the lines that the node's own file lacked.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]

@@ -8,10 +8,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use comity_core::{MemberId, RecordId, Timestamp};
 
 use crate::boxed::boxed;
-use crate::columns::{self, sql_limit};
+use crate::database::columns::{self, sql_limit};
+use crate::database::sql::query;
 use crate::database::{Connection, Database};
 use crate::error::StoreError;
-use crate::sql::query;
 
 #[derive(Debug, Clone)]
 pub struct LostRecords {

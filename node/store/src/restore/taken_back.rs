@@ -6,8 +6,9 @@ use std::collections::BTreeSet;
 use comity_core::sharing::share_row::{ShareEvent, ShareLine};
 use comity_core::{RecordId, Timestamp, VersionId};
 
-use crate::columns;
 use crate::database::Connection;
+use crate::database::columns;
+use crate::database::sql::{query, select_in};
 use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
 use crate::records::lost_version;
@@ -15,7 +16,6 @@ use crate::records::rows::{self, LostVersionState};
 use crate::restore::erasure_journal::{ErasureJournal, Lines, TakenBack};
 use crate::sharing::outbox::queue;
 use crate::sharing::shares::{self, Pair};
-use crate::sql::{query, select_in};
 
 /// The name of the note that says how many bytes of the file the database has taken into account.
 const KNOWN: &str = "erasures_known";
@@ -53,7 +53,7 @@ pub(crate) async fn known(connection: &mut Connection) -> Result<u64, StoreError
 }
 
 async fn set_known(connection: &mut Connection, length: u64) -> Result<(), StoreError> {
-    crate::metadata::set(connection, KNOWN, length.to_string()).await
+    crate::database::metadata::set(connection, KNOWN, length.to_string()).await
 }
 
 /// Takes back the records that the database does not know to be taken back, because it comes from a copy. Returns how many.

@@ -5,11 +5,11 @@ use comity_core::{MemberId, RecordId};
 
 use crate::boxed::boxed;
 use crate::database::Database;
+use crate::database::sql::query;
+use crate::database::{columns, metadata};
 use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
 use crate::sharing::{policies, shares};
-use crate::sql::query;
-use crate::{columns, metadata};
 
 /// The name of the note with the memberships that the node has last seen in the roster.
 pub const MEMBERSHIPS: &str = "memberships";

@@ -41,11 +41,11 @@ pub use types::{
 };
 
 use crate::boxed::boxed;
-use crate::columns::{self, sql_int, sql_limit};
+use crate::database::columns::{self, sql_int, sql_limit};
+use crate::database::sql::query;
 use crate::error::StoreError;
 use crate::records::markings::HiddenMarkings;
 use crate::records::rows;
-use crate::sql::query;
 
 impl Outbox {
     /// Changes whenever a record is queued for any party.

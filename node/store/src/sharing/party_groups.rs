@@ -7,10 +7,10 @@ use comity_core::members::party_group::GroupName;
 use comity_core::values::canonical::Hex32;
 
 use crate::boxed::boxed;
-use crate::columns::{self, sql_limit};
+use crate::database::columns::{self, sql_limit};
+use crate::database::sql::{Row, query};
 use crate::database::{Connection, Database};
 use crate::error::StoreError;
-use crate::sql::{Row, query};
 
 #[derive(Debug, Clone)]
 pub struct PartyGroups {

@@ -4,12 +4,12 @@ use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, SpiffeId, Timestamp, sha256};
 
 use crate::boxed::boxed;
-use crate::columns::{self, sql_int, sql_limit};
+use crate::database::columns::{self, sql_int, sql_limit};
+use crate::database::sql::{Row, query, select_in};
 use crate::database::{Connection, Database};
 use crate::error::StoreError;
 use crate::sharing::outbox::queue;
 use crate::sharing::party_groups::{self, StoredGroup};
-use crate::sql::{Row, query, select_in};
 
 #[derive(Debug, Clone)]
 pub struct Policies {

@@ -12,12 +12,12 @@ use comity_core::sharing::share_row::{LaterDecision, ShareEvent, ShareLine, Tran
 use comity_core::{MemberId, RecordId, Timestamp};
 
 use self::table::Rows;
-use crate::columns;
 use crate::database::Connection;
+use crate::database::columns;
+use crate::database::sql::{query, select_in};
 use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
 use crate::sharing::outbox::queue;
-use crate::sql::{query, select_in};
 
 /// An own record and a party.
 pub(crate) type Pair = (RecordId, MemberId);

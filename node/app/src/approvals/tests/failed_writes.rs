@@ -2,7 +2,7 @@
 
 use comity_core::approvals::action_name::ActionName;
 use comity_store::approvals::{Approval, ApprovalState};
-use comity_store::write_faults::WriteFault;
+use comity_store::database::write_faults::WriteFault;
 use comity_testkit::wait_until;
 
 use super::events::APPROVER_KEY;

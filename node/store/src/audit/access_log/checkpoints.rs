@@ -6,9 +6,9 @@ use ed25519_dalek::SigningKey;
 use crate::audit::access_log::handle::AccessLog;
 use crate::audit::access_log::types::{AccessLogError, Tampering};
 use crate::boxed::boxed;
-use crate::columns::{self, sql_int, sql_limit};
 use crate::database::Connection;
-use crate::sql::{Row, query};
+use crate::database::columns::{self, sql_int, sql_limit};
+use crate::database::sql::{Row, query};
 
 impl AccessLog {
     /// Signs the present head and stores the checkpoint. If nothing was appended since the last checkpoint, and the same key signed that

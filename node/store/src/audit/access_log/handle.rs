@@ -13,8 +13,8 @@ use crate::audit::access_log::append::{Append, DeclaredChange, PreparedLeaf};
 use crate::audit::access_log::types::{AccessLogError, Head, Incarnation, RECORD_MAX_BYTES, WriteProblem};
 use crate::boxed::boxed;
 use crate::database::Database;
-use crate::lease::LeaseEnd;
-use crate::reachability::Reachability;
+use crate::database::lease::LeaseEnd;
+use crate::database::reachability::Reachability;
 use crate::restore::history::{LogPosition, LostWrites};
 
 /// Longer than a node pauses between its attempts to write a log that failed.

@@ -7,9 +7,9 @@ use crate::audit::access_log::handle::AccessLog;
 use crate::audit::access_log::leaves;
 use crate::audit::access_log::types::{AccessLogError, Incarnation, StoredLeaf, Tampering};
 use crate::boxed::boxed;
-use crate::columns;
 use crate::database::Connection;
-use crate::sql;
+use crate::database::columns;
+use crate::database::sql;
 
 impl AccessLog {
     pub fn incarnation(&self) -> Incarnation {

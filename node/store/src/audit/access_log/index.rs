@@ -12,10 +12,10 @@ use comity_core::{MemberId, Role, SpiffeId};
 use crate::audit::access_log::filter::{ActionFilter, Order};
 use crate::audit::access_log::types::{AccessLogError, Tampering};
 use crate::audit::access_log::{leaves, packed};
-use crate::columns::{self, sql_int};
+use crate::database::columns::{self, sql_int};
+use crate::database::sql::{self, Builder, Row, Value, insert_rows};
 use crate::database::{Connection, Database};
 use crate::error::StoreError;
-use crate::sql::{self, Builder, Row, Value, insert_rows};
 
 /// The number of leaves in a full run.
 const RUN_LEAVES: u64 = if cfg!(test) { 16 } else { 1_024 };

@@ -8,10 +8,10 @@ use comity_core::values::canonical::Hex32;
 use crate::audit::access_log::filter::Order;
 use crate::audit::access_log::packed;
 use crate::audit::access_log::types::StoredLeaf;
-use crate::columns::{self, sql_int, sql_limit};
 use crate::database::Connection;
+use crate::database::columns::{self, sql_int, sql_limit};
+use crate::database::sql::{Builder, Row, query};
 use crate::error::StoreError;
-use crate::sql::{Builder, Row, query};
 
 pub(super) async fn page(connection: &mut Connection, from: u64, limit: usize) -> Result<Vec<StoredLeaf>, StoreError> {
     stretch(connection, &(from..u64::MAX), Order::OldestFirst, limit).await

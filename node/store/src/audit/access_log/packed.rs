@@ -3,10 +3,10 @@
 //! sqlx copies each value that SQLite returns, and sends each row to another thread. That takes longer than hashing a
 //! leaf, so SQLite joins the rows into one.
 
-use crate::columns;
+use crate::database::columns;
+use crate::database::sql::{Builder, Row};
 use crate::database::{Connection, Dialect};
 use crate::error::StoreError;
-use crate::sql::{Builder, Row};
 
 /// Selects a number and `N` columns of bytes, in the order of the number. `source` adds what follows `FROM`.
 ///

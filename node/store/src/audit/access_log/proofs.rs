@@ -12,9 +12,9 @@ use crate::audit::access_log::handle::AccessLog;
 use crate::audit::access_log::packed;
 use crate::audit::access_log::types::{AccessLogError, Tampering};
 use crate::boxed::boxed;
-use crate::columns;
 use crate::database::Connection;
-use crate::sql::Builder;
+use crate::database::columns;
+use crate::database::sql::Builder;
 
 /// How many hashes one statement reads.
 const FETCH_HASHES: usize = 64;

@@ -12,10 +12,10 @@ use crate::audit::access_log::index::{self, Key, KeyRange, SearchKeys};
 use crate::audit::access_log::leaves;
 use crate::audit::access_log::types::{AccessLogError, StoredLeaf};
 use crate::boxed::boxed;
-use crate::columns::sql_int;
 use crate::database::Connection;
+use crate::database::columns::sql_int;
+use crate::database::sql::Builder;
 use crate::error::StoreError;
-use crate::sql::Builder;
 
 /// How many leaves are read at a time. The record of a released page can have several hundred kilobytes.
 const STEP_LEAVES: usize = 64;

@@ -13,10 +13,10 @@ use crate::audit::access_log::handle::AccessLog;
 use crate::audit::access_log::types::{AccessLogError, StoredLeaf, Tampering};
 use crate::audit::access_log::{index, proofs};
 use crate::boxed::boxed;
-use crate::columns::{self, sql_int};
 use crate::database::Connection;
+use crate::database::columns::{self, sql_int};
+use crate::database::sql;
 use crate::error::StoreError;
-use crate::sql;
 
 impl AccessLog {
     /// The first leaf that is not in an archive.

@@ -7,9 +7,9 @@ use comity_core::signatures::merkle::Frontier;
 use crate::audit::access_log::proofs::{fetch, frontier_at};
 use crate::audit::access_log::types::{AccessLogError, Tampering};
 use crate::audit::access_log::{checkpoints, leaves, verify};
-use crate::columns;
 use crate::database::Connection;
-use crate::sql::query;
+use crate::database::columns;
+use crate::database::sql::query;
 
 /// Computes the frontier of the stored log. It reads a few hashes for the part that was signed, and every leaf after it.
 ///

@@ -6,9 +6,9 @@
 use crate::audit::access_log::handle::AccessLog;
 use crate::audit::access_log::types::AccessLogError;
 use crate::boxed::boxed;
-use crate::columns::{self, sql_int, sql_limit};
+use crate::database::columns::{self, sql_int, sql_limit};
+use crate::database::sql::{Builder, Value, query};
 use crate::error::StoreError;
-use crate::sql::{Builder, Value, query};
 
 /// So many of the newest checkpoints stay, because cosignatures may be on their way.
 const NEWEST_KEPT: usize = if cfg!(test) { 2 } else { 100 };

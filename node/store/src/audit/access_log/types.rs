@@ -6,8 +6,8 @@ use comity_core::audit::access::{AccessLeaf, AccessRecord, InvalidLeaf};
 use comity_core::values::canonical::Hex32;
 use sqlx::sqlite::SqliteError;
 
+use crate::database::reachability::Outage;
 use crate::error::StoreError;
-use crate::reachability::Outage;
 
 /// The largest record together with its annex, as JSON.
 pub const RECORD_MAX_BYTES: usize = 256 * 1024;

@@ -12,10 +12,10 @@ use crate::audit::access_log::index::{Run, SearchKeys};
 use crate::audit::access_log::types::{AccessLogError, Head, StoredLeaf, Tampering};
 use crate::audit::access_log::{checkpoints, incarnation, index, leaves, proofs, segments};
 use crate::boxed::boxed;
-use crate::columns;
+use crate::database::columns;
+use crate::database::sql;
 use crate::database::{Connection, Dialect};
 use crate::error::StoreError;
-use crate::sql;
 
 /// The most faults that one verification lists.
 pub const FAULTS_MAX: usize = 100;

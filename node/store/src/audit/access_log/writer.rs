@@ -10,12 +10,12 @@ use crate::audit::access_log::append::{Append, DeclaredChange, PreparedLeaf};
 use crate::audit::access_log::index::{self, Run};
 use crate::audit::access_log::types::{AccessLogError, Head, Incarnation, WriteProblem};
 use crate::audit::access_log::{incarnation, segments, state};
-use crate::columns::sql_int;
 use crate::copies::unconfirmed;
+use crate::database::columns::sql_int;
+use crate::database::sql::{Value, insert_rows_and, query};
 use crate::database::{Connection, Database, Writing};
 use crate::error::StoreError;
 use crate::restore::history::LogPosition;
-use crate::sql::{Value, insert_rows_and, query};
 
 /// The most leaves in one transaction.
 const BATCH_MAX_LEAVES: usize = 256;

@@ -6,15 +6,15 @@ use comity_core::records::document::LinkTarget;
 use comity_core::sharing::share_row::ShareRow;
 use comity_core::{MemberId, RecordId};
 
-use crate::columns::{self, sql_limit};
 use crate::database::Connection;
+use crate::database::columns::{self, sql_limit};
+use crate::database::sql::{Row, query, select_in};
 use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
 use crate::records::rows::VIEWS;
 use crate::sharing::outbox::markings::Markings;
 use crate::sharing::outbox::types::{DeliveryCandidate, SealedDocuments};
 use crate::sharing::shares::{codec, table};
-use crate::sql::{Row, query, select_in};
 
 /// Selects the data for a decision about record `r`, which may be shared on the terms `s`. The documents are NULL if they are not needed
 /// or larger than 16 KiB. Large ones are read later, one by one, if there is room in the page.

@@ -8,10 +8,10 @@ use comity_core::MemberId;
 use super::handle::Outbox;
 use super::queue;
 use crate::boxed::boxed;
-use crate::columns;
 use crate::database::Connection;
+use crate::database::columns;
+use crate::database::sql::query;
 use crate::error::StoreError;
-use crate::sql::query;
 
 impl Outbox {
     /// Queues everything for each party about which something was decided at a time that is yet to come. Returns them.

@@ -6,11 +6,11 @@ use comity_core::{MemberId, RecordId, Timestamp};
 
 use super::types::{HeldDecisions, HeldRecord, PartyAccess};
 use super::{queue, release, reports};
-use crate::columns::{self, sql_int};
 use crate::database::Connection;
+use crate::database::columns::{self, sql_int};
+use crate::database::sql::{Row, Value, insert_rows, query, select_in};
 use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
-use crate::sql::{Row, Value, insert_rows, query, select_in};
 
 /// Notes which records a party proved to have. It uses only a few statements, except for lost versions.
 pub(crate) async fn note_held(

@@ -9,10 +9,10 @@ use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 
 use super::handle::Outbox;
 use crate::boxed::boxed;
-use crate::columns::{self, sql_int};
 use crate::database::Connection;
+use crate::database::columns::{self, sql_int};
+use crate::database::sql::{Row, query, select_in};
 use crate::error::StoreError;
-use crate::sql::{Row, query, select_in};
 
 /// A copy of an own record that a party has, or may have.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

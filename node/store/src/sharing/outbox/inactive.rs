@@ -7,10 +7,10 @@ use super::handle::Outbox;
 use super::release;
 use super::types::Numbered;
 use crate::boxed::boxed;
-use crate::columns::{self, sql_limit};
+use crate::database::columns::{self, sql_limit};
+use crate::database::sql::query;
 use crate::error::StoreError;
 use crate::sharing::shares;
-use crate::sql::query;
 
 /// The records whose last item is no certain retraction, and that people took back. Also those whose last item was
 /// turned into a retraction, which the party may have stored as a copy before, and those whose items may be lost.

@@ -8,9 +8,9 @@ use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 
 use super::handle::Outbox;
 use crate::boxed::boxed;
-use crate::columns;
+use crate::database::columns;
+use crate::database::sql::{Row, select_in};
 use crate::error::StoreError;
-use crate::sql::{Row, select_in};
 
 /// The last item about a record, if that gave the party a copy.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -9,9 +9,9 @@ use comity_core::{MemberId, RecordId, Timestamp};
 use super::handle::Outbox;
 use crate::boxed::boxed;
 use crate::database::Connection;
+use crate::database::sql::{query, select_in};
 use crate::error::StoreError;
 use crate::sharing::shares::{self, table::pair_of};
-use crate::sql::{query, select_in};
 
 /// The reported copies of lost versions that no later item has replaced or retracted.
 const HELD: &str = "SELECT c.record, c.party

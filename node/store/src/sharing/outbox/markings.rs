@@ -5,10 +5,10 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use comity_core::Marking;
 
-use crate::columns;
 use crate::database::Connection;
+use crate::database::columns;
+use crate::database::sql::query;
 use crate::error::StoreError;
-use crate::sql::query;
 
 /// If there are more markings, all are deleted from memory and read again.
 const MARKINGS_MAX: usize = 10_000;

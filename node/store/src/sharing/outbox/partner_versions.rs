@@ -8,10 +8,10 @@ use comity_core::{MemberId, RecordId};
 use super::handle::Outbox;
 use super::queue;
 use crate::boxed::boxed;
-use crate::columns;
 use crate::database::Connection;
+use crate::database::columns;
+use crate::database::sql::query;
 use crate::error::StoreError;
-use crate::sql::query;
 
 impl Outbox {
     /// The version that each partner last named.

@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::{MemberId, RecordId, Timestamp};
 
-use crate::columns;
 use crate::database::Connection;
+use crate::database::columns;
+use crate::database::sql::{Row, insert_rows, query, select_in};
 use crate::error::StoreError;
 use crate::sharing::shares::table::pair_of;
-use crate::sql::{Row, insert_rows, query, select_in};
 
 /// Queues each record for its party.
 pub(crate) async fn enqueue_pairs(

@@ -7,10 +7,10 @@ use comity_core::MemberId;
 
 use super::handle::Outbox;
 use crate::boxed::boxed;
-use crate::columns::sql_int;
 use crate::database::Connection;
+use crate::database::columns::sql_int;
+use crate::database::sql::{query, select_in};
 use crate::error::StoreError;
-use crate::sql::{query, select_in};
 
 impl Outbox {
     /// Notes that a party has refused these items. Numbers that are not those of a released record are ignored.

@@ -8,10 +8,10 @@ use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 
 use super::types::{Decided, Numbered, OutboxError, ReleasedChange};
 use super::{clock, queue};
-use crate::columns::{self, sql_int, sql_limit};
 use crate::database::Connection;
+use crate::database::columns::{self, sql_int, sql_limit};
+use crate::database::sql::{Row, Value, insert_rows, query, select_in};
 use crate::error::StoreError;
-use crate::sql::{Row, Value, insert_rows, query, select_in};
 
 /// What a party has of a record when it has received every numbered change.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

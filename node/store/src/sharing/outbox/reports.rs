@@ -8,8 +8,9 @@ use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 
 use super::queue;
 use super::types::{HeldDecisions, HeldRecord};
-use crate::columns;
 use crate::database::Connection;
+use crate::database::columns;
+use crate::database::sql::select_in;
 use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
 use crate::records::lost_version;
@@ -17,7 +18,6 @@ use crate::records::rows::{self, LostVersionState};
 use crate::records::types::RecordState;
 use crate::sharing::shares;
 use crate::sharing::shares::table::Rows;
-use crate::sql::select_in;
 
 /// Notes the copies of the records that this store has, and queues those whose version or share it has lost.
 pub(super) async fn note(

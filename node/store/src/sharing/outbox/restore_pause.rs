@@ -9,15 +9,15 @@ use comity_core::sharing::share_row::ShareEvent;
 use comity_core::{MemberId, RecordId, Timestamp};
 
 use crate::boxed::boxed;
-use crate::columns::{self, sql_int, sql_limit};
 use crate::database::Connection;
+use crate::database::columns::{self, sql_int, sql_limit};
+use crate::database::sql::{query, select_in};
 use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
 use crate::records::markings::HiddenMarkings;
 use crate::sharing::outbox::handle::Outbox;
 use crate::sharing::outbox::queue;
 use crate::sharing::shares;
-use crate::sql::{query, select_in};
 
 /// Takes an id and a limit. `UNION ALL` and the expression `record || ''` make both databases use the small partial
 /// indexes, and not the order of the whole table.
@@ -183,8 +183,8 @@ pub(super) async fn unqueue_withheld(
 
 #[cfg(test)]
 mod tests {
-    use crate::columns;
-    use crate::sql::query;
+    use crate::database::columns;
+    use crate::database::sql::query;
     use crate::test_store::TestStore;
 
     #[tokio::test]

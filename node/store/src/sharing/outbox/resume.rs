@@ -4,8 +4,9 @@
 use comity_core::{MemberId, Timestamp};
 
 use crate::boxed::boxed;
-use crate::columns::{self, sql_int};
 use crate::database::Connection;
+use crate::database::columns::{self, sql_int};
+use crate::database::sql::query;
 use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
 use crate::sharing::outbox::handle::Outbox;
@@ -13,7 +14,6 @@ use crate::sharing::outbox::held;
 use crate::sharing::outbox::restore_pause::{self, Restored};
 use crate::sharing::outbox::types::{HeldDecisions, HeldRecord};
 use crate::sharing::outbox::{holders, queue};
-use crate::sql::query;
 
 /// The point from which a party's numbers continue, although this store did not give the numbers before it.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -10,10 +10,10 @@ use comity_core::sharing::share_terms::EndedTerms;
 use comity_core::values::canonical;
 use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 
-use crate::columns::{self, sql_int};
+use crate::database::columns::{self, sql_int};
+use crate::database::sql::{Row, Value};
 use crate::encryption::seal::RecordKey;
 use crate::error::StoreError;
-use crate::sql::{Row, Value};
 
 const NONE: &str = "none";
 pub(crate) const SHARED: &str = "shared";

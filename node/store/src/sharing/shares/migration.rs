@@ -15,13 +15,13 @@ use serde::Deserialize;
 use super::codec::UNREADABLE_TERMS;
 use super::table::Rows;
 use super::{Pair, end_erased_grants};
-use crate::columns::{self, sql_limit};
+use crate::database::columns::{self, sql_limit};
+use crate::database::sql::{Row, query, select_in};
 use crate::database::{Connection, Database};
 use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
 use crate::notes;
 use crate::sharing::outbox::queue;
-use crate::sql::{Row, query, select_in};
 
 /// The name of the entry in `store_note` that says that this has not finished.
 const IS_DUE: &str = "shares_to_complete";

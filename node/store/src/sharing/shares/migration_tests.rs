@@ -6,12 +6,13 @@ use sqlx::{AssertSqlSafe, ConnectOptions as _, Connection as _, SqliteConnection
 use tempfile::TempDir;
 
 use super::*;
+use crate::database::identity;
+use crate::database::schema::{self, LAST_WITHOUT_SHARE};
 use crate::encryption::seal::KeyFile;
 use crate::notes::{NoteKind, StoredNote};
-use crate::schema::{self, LAST_WITHOUT_SHARE};
 use crate::sharing::shares::table;
 use crate::test_store::{TestStore, at, draft, member, record};
-use crate::{NationalStore, StoreLocation, identity};
+use crate::{NationalStore, StoreLocation};
 
 /// FR's node of a saved run.
 struct Saved {

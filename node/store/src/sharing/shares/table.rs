@@ -9,11 +9,11 @@ use comity_core::sharing::share_row::{ShareDecision, ShareRow, StoreFacts, Takin
 use comity_core::{MemberId, RecordId, VersionId};
 
 use super::codec::{self, INSERT, SEALED, Secrets};
-use crate::columns;
 use crate::database::Connection;
+use crate::database::columns;
+use crate::database::sql::{Row, insert_rows, select_in};
 use crate::encryption::seal::{RecordKey, Sealer};
 use crate::error::StoreError;
-use crate::sql::{Row, insert_rows, select_in};
 
 type Pair = (RecordId, MemberId);
 

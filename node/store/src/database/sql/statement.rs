@@ -6,8 +6,8 @@ use sqlx::query::Query as Sqlx;
 use sqlx::sqlite::{SqliteArguments, SqliteRow};
 use sqlx::{Decode, Postgres, Row as _, SqlSafeStr, SqlStr, Sqlite, SqliteConnection, Transaction, Type};
 
+use crate::database::sessions::Session;
 use crate::error::StoreError;
-use crate::sessions::Session;
 
 /// Which database it is. Their SQL differs a little.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

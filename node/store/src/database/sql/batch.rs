@@ -4,8 +4,8 @@ use std::fmt::Write as _;
 
 use sqlx::{AssertSqlSafe, SqlSafeStr as _};
 
+use crate::database::sql::statement::{Connection, Dialect, Query, Row, Value};
 use crate::error::StoreError;
-use crate::sql::statement::{Connection, Dialect, Query, Row, Value};
 
 /// Rows per statement. There are only a few sizes, so that the prepared statements can be used again. SQLite allows 32,766 parameters.
 const CHUNKS: [usize; 10] = [512, 256, 128, 64, 32, 16, 8, 4, 2, 1];

@@ -1,10 +1,10 @@
 //! Small facts about the store itself, each under a name.
 
 use crate::boxed::boxed;
-use crate::columns;
+use crate::database::columns;
+use crate::database::sql::query;
 use crate::database::{Connection, Database};
 use crate::error::StoreError;
-use crate::sql::query;
 
 #[derive(Debug, Clone)]
 pub struct StoreMetadata {

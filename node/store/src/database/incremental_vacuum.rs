@@ -11,8 +11,8 @@ use comity_system::file::{sync_folder_of, with_ending};
 use sqlx::sqlite::{SqliteAutoVacuum, SqliteConnectOptions};
 use sqlx::{ConnectOptions as _, Connection as _, SqliteConnection};
 
+use crate::database::lock::{Lock, create_private};
 use crate::error::StoreError;
-use crate::lock::{Lock, create_private};
 use crate::open_error::OpenError;
 
 /// The copy is made only if it leaves so much room on the disk.

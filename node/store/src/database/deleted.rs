@@ -4,9 +4,9 @@
 use std::time::Duration;
 
 use crate::boxed::boxed;
+use crate::database::sql::query;
 use crate::database::{Connection, Database, Dialect};
 use crate::error::StoreError;
-use crate::sql::query;
 
 /// How often and at which interval emptying the write-ahead log is tried, before a reader is reported.
 const FORGET_ATTEMPTS: u32 = 10;

@@ -8,7 +8,7 @@ use tempfile::TempDir;
 
 use super::*;
 use crate::database::Database;
-use crate::lock::create_private;
+use crate::database::lock::create_private;
 use crate::test_store::{TestStore, at, record};
 
 /// The version of the last release.

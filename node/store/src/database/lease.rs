@@ -10,9 +10,9 @@ use std::sync::OnceLock;
 
 use tokio::sync::watch;
 
+use crate::database::sql::{Connection, Dialect, query};
 use crate::error::StoreError;
 use crate::restore::history::{self, History};
-use crate::sql::{Connection, Dialect, query};
 
 /// The lease of this process.
 #[derive(Debug, Default)]

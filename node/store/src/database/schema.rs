@@ -4,12 +4,12 @@ use sqlx::migrate::{MigrateError, Migration, MigrationType, Migrator};
 use sqlx::{AssertSqlSafe, Connection as _, PgConnection, SqlSafeStr as _};
 
 use crate::boxed::boxed;
-use crate::columns;
+use crate::database::columns;
+use crate::database::migration_copy::{COUNTS, MigrationCopy};
+use crate::database::sql::{Raw, query};
 use crate::database::{Connection, Dialect};
 use crate::error::StoreError;
-use crate::migration_copy::{COUNTS, MigrationCopy};
 use crate::open_error::OpenError;
-use crate::sql::{Raw, query};
 
 /// The number of the last migration.
 pub const SCHEMA_VERSION: i64 = 35;
@@ -24,41 +24,41 @@ pub(crate) fn migrations(dialect: Dialect) -> Vec<Migration> {
         Migration::new(version, name.into(), MigrationType::Simple, sql, false)
     };
     vec![
-        step(1, "national store", include_str!("../migrations/0001_national_store.sql")),
-        step(2, "after a loss", include_str!("../migrations/0002_after_a_loss.sql")),
-        step(3, "markings and requests", include_str!("../migrations/0003_markings_and_requests.sql")),
-        step(4, "withheld shares", include_str!("../migrations/0004_withheld_shares.sql")),
-        step(5, "answered calls", include_str!("../migrations/0005_answered_calls.sql")),
-        step(6, "partners that cannot say", include_str!("../migrations/0006_partners_that_cannot_say.sql")),
-        step(7, "received recalls by time", include_str!("../migrations/0007_received_recalls_by_time.sql")),
-        step(8, "sources of lists", include_str!("../migrations/0008_sources_of_lists.sql")),
-        step(9, "document versions", include_str!("../migrations/0009_document_versions.sql")),
-        step(10, "approval items", include_str!("../migrations/0010_approval_items.sql")),
-        step(11, "party groups", include_str!("../migrations/0011_party_groups.sql")),
-        step(12, "unconfirmed copies", include_str!("../migrations/0012_unconfirmed_copies.sql")),
-        step(13, "former markings", include_str!("../migrations/0013_former_markings.sql")),
-        step(14, "after a restore", include_str!("../migrations/0014_after_a_restore.sql")),
-        step(15, "ticks", include_str!("../migrations/0015_ticks.sql")),
-        step(16, "official lists", include_str!("../migrations/0016_official_lists.sql")),
-        step(17, "arrival of copies", include_str!("../migrations/0017_arrival_of_copies.sql")),
-        step(18, "used keys", include_str!("../migrations/0018_used_keys.sql")),
-        step(19, "refused items", include_str!("../migrations/0019_refused_items.sql")),
-        step(20, "who holds what", include_str!("../migrations/0020_who_holds_what.sql")),
-        step(21, "feed steps", include_str!("../migrations/0021_feed_steps.sql")),
-        step(22, "lost versions", include_str!("../migrations/0022_lost_versions.sql")),
-        step(23, "later decisions", include_str!("../migrations/0023_later_decisions.sql")),
-        step(24, "titles", include_str!("../migrations/0024_titles.sql")),
-        step(25, "dates of taking back", include_str!("../migrations/0025_dates_of_taking_back.sql")),
-        step(26, "lost shares", include_str!("../migrations/0026_lost_shares.sql")),
-        step(27, "keys of drafts", include_str!("../migrations/0027_keys_of_drafts.sql")),
-        step(28, "official columns", include_str!("../migrations/0028_official_columns.sql")),
-        step(29, "untabled proposals", include_str!("../migrations/0029_untabled_proposals.sql")),
-        step(30, "unsettled approvals", include_str!("../migrations/0030_unsettled_approvals.sql")),
-        step(31, "authors of approvals", include_str!("../migrations/0031_authors_of_approvals.sql")),
-        step(32, "restrictions", include_str!("../migrations/0032_restrictions.sql")),
-        step(33, "notes without names", include_str!("../migrations/0033_notes_without_names.sql")),
-        step(34, "shares", include_str!("../migrations/0034_shares.sql")),
-        step(35, "time of decisions", include_str!("../migrations/0035_time_of_decisions.sql")),
+        step(1, "national store", include_str!("../../migrations/0001_national_store.sql")),
+        step(2, "after a loss", include_str!("../../migrations/0002_after_a_loss.sql")),
+        step(3, "markings and requests", include_str!("../../migrations/0003_markings_and_requests.sql")),
+        step(4, "withheld shares", include_str!("../../migrations/0004_withheld_shares.sql")),
+        step(5, "answered calls", include_str!("../../migrations/0005_answered_calls.sql")),
+        step(6, "partners that cannot say", include_str!("../../migrations/0006_partners_that_cannot_say.sql")),
+        step(7, "received recalls by time", include_str!("../../migrations/0007_received_recalls_by_time.sql")),
+        step(8, "sources of lists", include_str!("../../migrations/0008_sources_of_lists.sql")),
+        step(9, "document versions", include_str!("../../migrations/0009_document_versions.sql")),
+        step(10, "approval items", include_str!("../../migrations/0010_approval_items.sql")),
+        step(11, "party groups", include_str!("../../migrations/0011_party_groups.sql")),
+        step(12, "unconfirmed copies", include_str!("../../migrations/0012_unconfirmed_copies.sql")),
+        step(13, "former markings", include_str!("../../migrations/0013_former_markings.sql")),
+        step(14, "after a restore", include_str!("../../migrations/0014_after_a_restore.sql")),
+        step(15, "ticks", include_str!("../../migrations/0015_ticks.sql")),
+        step(16, "official lists", include_str!("../../migrations/0016_official_lists.sql")),
+        step(17, "arrival of copies", include_str!("../../migrations/0017_arrival_of_copies.sql")),
+        step(18, "used keys", include_str!("../../migrations/0018_used_keys.sql")),
+        step(19, "refused items", include_str!("../../migrations/0019_refused_items.sql")),
+        step(20, "who holds what", include_str!("../../migrations/0020_who_holds_what.sql")),
+        step(21, "feed steps", include_str!("../../migrations/0021_feed_steps.sql")),
+        step(22, "lost versions", include_str!("../../migrations/0022_lost_versions.sql")),
+        step(23, "later decisions", include_str!("../../migrations/0023_later_decisions.sql")),
+        step(24, "titles", include_str!("../../migrations/0024_titles.sql")),
+        step(25, "dates of taking back", include_str!("../../migrations/0025_dates_of_taking_back.sql")),
+        step(26, "lost shares", include_str!("../../migrations/0026_lost_shares.sql")),
+        step(27, "keys of drafts", include_str!("../../migrations/0027_keys_of_drafts.sql")),
+        step(28, "official columns", include_str!("../../migrations/0028_official_columns.sql")),
+        step(29, "untabled proposals", include_str!("../../migrations/0029_untabled_proposals.sql")),
+        step(30, "unsettled approvals", include_str!("../../migrations/0030_unsettled_approvals.sql")),
+        step(31, "authors of approvals", include_str!("../../migrations/0031_authors_of_approvals.sql")),
+        step(32, "restrictions", include_str!("../../migrations/0032_restrictions.sql")),
+        step(33, "notes without names", include_str!("../../migrations/0033_notes_without_names.sql")),
+        step(34, "shares", include_str!("../../migrations/0034_shares.sql")),
+        step(35, "time of decisions", include_str!("../../migrations/0035_time_of_decisions.sql")),
     ]
 }
 

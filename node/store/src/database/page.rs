@@ -1,9 +1,9 @@
 //! Fills a page of a list, also if rows are left out as damaged. Callers take a short page for the last one.
 
-use crate::columns::{PAGE_MAX_ROWS, sql_int, sql_limit};
 use crate::database::Connection;
+use crate::database::columns::{PAGE_MAX_ROWS, sql_int, sql_limit};
+use crate::database::sql::{Row, query};
 use crate::error::StoreError;
-use crate::sql::{Row, query};
 
 pub(crate) struct Page<T> {
     pub(crate) found: Vec<T>,

@@ -10,10 +10,10 @@ use comity_system::file::{NewFile, PRIVATE, sync_folder_of, with_ending};
 use sqlx::ConnectOptions as _;
 use sqlx::sqlite::{SqliteConnectOptions, SqlitePoolOptions};
 
-use crate::columns;
+use crate::database::columns;
+use crate::database::sql::{Connection, query};
 use crate::error::StoreError;
 use crate::open_error::OpenError;
-use crate::sql::{Connection, query};
 
 const MB: u64 = 1_000_000;
 /// Room for the migrations themselves, besides a tenth of the store's size.

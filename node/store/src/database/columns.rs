@@ -7,8 +7,8 @@ use comity_core::records::document::DocumentVersion;
 use comity_core::sharing::release::ReleaseLevel;
 use comity_core::values::canonical::{self, Hex32};
 
+use crate::database::sql::Row;
 use crate::error::StoreError;
-use crate::sql::Row;
 
 /// The most rows that one call returns, whatever its limit. Some calls return fewer, and say so.
 pub const PAGE_MAX_ROWS: usize = 1_000;

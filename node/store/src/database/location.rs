@@ -238,7 +238,7 @@ mod tests {
     /// sqlx would trust the authorities of these crates in addition to those that are named.
     #[test]
     fn no_list_of_public_authorities_is_built_in() {
-        let lock = include_str!("../../../Cargo.lock");
+        let lock = include_str!("../../../../Cargo.lock");
         let is_list = |it: &&str| ["webpki-roots", "rustls-native-certs"].iter().any(|name| it.starts_with(name));
         let lists: Vec<&str> = lock.split("[[package]]\nname = \"").filter(is_list).collect();
         assert!(lists.iter().all(|package| !package.contains("source = ")), "{lists:?}");

@@ -4,12 +4,12 @@
 use comity_core::MemberId;
 use comity_core::values::canonical::Hex32;
 
-use crate::columns;
 use crate::database::Connection;
+use crate::database::columns;
+use crate::database::sql::query;
 use crate::encryption::seal::{KeyFile, KeyFileError, Sealer, StoreKey};
 use crate::error::StoreError;
 use crate::open_error::OpenError;
-use crate::sql::query;
 
 /// The owner of the key that is used only to check the store's key.
 pub(crate) const KEY_CHECK: &str = "store";

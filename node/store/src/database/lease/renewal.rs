@@ -2,12 +2,12 @@
 
 use std::time::Duration;
 
-use crate::columns;
+use crate::database::columns;
+use crate::database::lease::Lease;
+use crate::database::sql::query;
 use crate::database::{Connection, Database, Dialect};
 use crate::error::StoreError;
-use crate::lease::Lease;
 use crate::open_error::OpenError;
-use crate::sql::query;
 
 /// A lease that is not renewed expires after this time.
 const TERM: Duration = Duration::from_secs(15);

@@ -2,13 +2,13 @@
 //! again by itself, and until then has them in its files.
 
 use crate::boxed::boxed;
-use crate::columns;
+use crate::database::columns;
+use crate::database::deleted::empty_log;
+use crate::database::metadata::StoreMetadata;
+use crate::database::sql::query;
 use crate::database::{Connection, Database, Dialect, LAST_DESTRUCTION};
-use crate::deleted::empty_log;
 use crate::encryption::rotation;
 use crate::error::StoreError;
-use crate::metadata::StoreMetadata;
-use crate::sql::query;
 
 /// So many free pages of 4 KiB stay in the file for the next writes.
 const KEPT_PAGES: u64 = 256;

@@ -10,10 +10,10 @@ use sqlx::PgConnection;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::time::{Instant, sleep, timeout};
 
-use crate::backend::Backend;
 use crate::boxed::boxed;
+use crate::database::backend::Backend;
+use crate::database::reachability::{Reachability, close, ensure_fit, in_time, is_temporary, silence};
 use crate::error::StoreError;
-use crate::reachability::{Reachability, close, ensure_fit, in_time, is_temporary, silence};
 
 /// How long a caller waits until others have given back a connection.
 pub(crate) const ACQUIRE_TIMEOUT: Duration = Duration::from_secs(30);

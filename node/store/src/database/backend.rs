@@ -6,8 +6,8 @@ use std::time::Duration;
 use sqlx::{PgConnection, Row as _};
 use tokio::time::Instant;
 
+use crate::database::reachability::{Reachability, close, in_time, is_full};
 use crate::error::StoreError;
-use crate::reachability::{Reachability, close, in_time, is_full};
 
 /// How long a statement runs before the server is asked about it, and the time between two questions.
 const ASK_AFTER: Duration = Duration::from_secs(5);

@@ -4,12 +4,12 @@
 use std::io;
 use std::time::Duration;
 
-use crate::backend::Backend;
+use crate::database::backend::Backend;
+use crate::database::location::StoreLocation;
+use crate::database::reachability::{Reachability, close, is_temporary};
+use crate::database::sessions::{Session, Sessions};
 use crate::error::StoreError;
-use crate::location::StoreLocation;
 use crate::open_error::OpenError;
-use crate::reachability::{Reachability, close, is_temporary};
-use crate::sessions::{Session, Sessions};
 
 /// The pause after a failed attempt to connect.
 const AGAIN_AFTER: Duration = Duration::from_secs(1);
