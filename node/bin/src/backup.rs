@@ -24,7 +24,7 @@ use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
 use crate::config::Config;
-use crate::config_file::ConfigFile;
+use crate::config::config_file::ConfigFile;
 use crate::node_user::NodeUser;
 use error::BackupError;
 

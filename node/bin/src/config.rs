@@ -2,12 +2,14 @@
 
 mod access_log;
 mod backup;
+pub(crate) mod config_file;
 mod console;
 mod error;
 mod list;
 mod listeners;
 mod log;
 mod metrics;
+pub(crate) mod postgres_notes;
 mod read;
 mod records;
 mod renewal;

@@ -24,7 +24,7 @@ use comity_core::counted;
 use comity_identity::with_causes;
 
 use crate::config::Config;
-use crate::config_file::ConfigFile;
+use crate::config::config_file::ConfigFile;
 use crate::local_status::Standing;
 use crate::local_status::ask::{AskError, ask};
 use crate::node_user::NodeUser;

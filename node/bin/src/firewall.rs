@@ -9,7 +9,7 @@ use comity_core::MemberId;
 use comity_core::members::roster::MemberStatus;
 
 use crate::config::Config;
-use crate::config_file::ConfigFile;
+use crate::config::config_file::ConfigFile;
 use crate::known_parties::known_partners;
 use crate::materials::Materials;
 use crate::node_user::NodeUser;

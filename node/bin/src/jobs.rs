@@ -7,7 +7,7 @@ use std::process::Command;
 
 use comity_core::Role;
 
-use crate::config_file::DEFAULT_PATH;
+use crate::config::config_file::DEFAULT_PATH;
 
 /// In the data folder after a restore on a new machine: the services of the lost machine's jobs, one in each line.
 pub(crate) const LOST_JOBS_FILE: &str = "jobs-of-lost-machine";

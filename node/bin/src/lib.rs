@@ -8,7 +8,6 @@ mod backup;
 mod bootstrap;
 mod certificate_files;
 pub mod config;
-mod config_file;
 mod console_files;
 mod console_port;
 mod destroying;
@@ -31,7 +30,6 @@ mod open;
 mod packaging;
 mod pins;
 mod ports;
-mod postgres_notes;
 mod program;
 mod reload;
 mod renewal;
@@ -64,7 +62,7 @@ use comity_identity::revocation::RevocationStore;
 use comity_identity::with_causes;
 use comity_store::{OpenError, StoreError};
 use config::Config;
-use config_file::ConfigFile;
+use config::config_file::ConfigFile;
 use tokio_util::sync::CancellationToken;
 
 /// For each program that has a node in it. SQLite and a token's module keep the allocator of the C library.
@@ -241,7 +239,7 @@ fn named_configuration(arguments: &[OsString]) -> std::path::PathBuf {
     let matches = command_line().try_get_matches_from(arguments).unwrap_or_default();
     let levels = std::iter::successors(Some(&matches), |level| level.subcommand().map(|(_, below)| below));
     let named = levels.filter_map(|level| level.try_get_one::<std::path::PathBuf>("config").ok()?).last();
-    named.cloned().unwrap_or_else(|| config_file::DEFAULT_PATH.into())
+    named.cloned().unwrap_or_else(|| config::config_file::DEFAULT_PATH.into())
 }
 
 /// Prints the error, if there is one.
@@ -331,7 +329,7 @@ fn check(path: &std::path::Path) -> Result<(), StartError> {
     if let Some(dns) = dns {
         print_line(&mut out, &format!("  {:<14} {dns}", "DNS names"));
     }
-    for note in postgres_notes::of(&config) {
+    for note in config::postgres_notes::of(&config) {
         print_line(&mut std::io::stderr(), &format!("note: {note}"));
     }
     Ok(())

@@ -10,8 +10,8 @@ use comity_core::members::pins::Pins;
 use comity_core::members::pins::in_force::PinsVersion;
 use tokio_util::sync::CancellationToken;
 
+use crate::config::config_file::ConfigFile;
 use crate::config::{Config, ConfigError};
-use crate::config_file::ConfigFile;
 use crate::node_user::NodeUser;
 
 const LOOK_EVERY: Duration = Duration::from_secs(2);

@@ -14,8 +14,8 @@ use comity_system::credential::FOLDER_VARIABLE;
 use comity_system::file;
 use tempfile::TempDir;
 
+use crate::config::config_file::DEFAULT_PATH;
 use crate::config::{Config, ConfigError};
-use crate::config_file::DEFAULT_PATH;
 use crate::local_status::Standing;
 use crate::node_user::NodeUser;
 use crate::sealed_keys::{CREDENTIAL_ID, HOST_KEY_RISK, OF_SERVICE, TPM_LIBRARIES, credential_name, has_tpm, name_of};

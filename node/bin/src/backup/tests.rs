@@ -21,8 +21,8 @@ use super::rehearsal_error::RehearsalError;
 use super::verify::{self, VerifyArgs};
 use super::{create, files, writer};
 use crate::config::Config;
+use crate::config::config_file::ConfigFile;
 use crate::config::tests::GOOD;
-use crate::config_file::ConfigFile;
 
 /// The folder of a stopped node, in which policies, archives and keys lie side by side.
 struct Stopped {

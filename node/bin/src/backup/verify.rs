@@ -10,8 +10,8 @@ use super::key::PrivateKeys;
 use super::manifest::{Manifest, POSTGRES_NOTE};
 use super::rehearsal::Rehearsal;
 use super::{files, reader, signers};
+use crate::config::config_file::ConfigFile;
 use crate::config::{Config, ConfigError};
-use crate::config_file::ConfigFile;
 use crate::materials::store_location;
 
 #[derive(Debug, clap::Args)]

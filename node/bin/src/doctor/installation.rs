@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use crate::config::Config;
-use crate::config_file::DEFAULT_PATH;
+use crate::config::config_file::DEFAULT_PATH;
 pub(super) use crate::shell::quoted;
 
 #[derive(Debug)]

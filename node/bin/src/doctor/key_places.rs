@@ -101,7 +101,7 @@ mod tests {
     }
 
     fn installation(config: &Config) -> Installation<'_> {
-        Installation { path: crate::config_file::DEFAULT_PATH.as_ref(), config, user: "comity".into() }
+        Installation { path: crate::config::config_file::DEFAULT_PATH.as_ref(), config, user: "comity".into() }
     }
 
     fn fix(finding: &Finding) -> String {

@@ -4,8 +4,8 @@ use std::io::Write as _;
 use std::path::PathBuf;
 
 use super::fetch::{Fetcher, RenewalError};
+use crate::config::config_file::ConfigFile;
 use crate::config::{Config, ConfigError};
-use crate::config_file::ConfigFile;
 use crate::materials::Materials;
 use crate::node_user::NodeUser;
 use crate::start_error::StartError;

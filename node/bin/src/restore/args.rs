@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use crate::config_file::ConfigFile;
+use crate::config::config_file::ConfigFile;
 use crate::setup::Options;
 
 const EXAMPLES: &str = "Examples:
