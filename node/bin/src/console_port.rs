@@ -22,7 +22,7 @@ use tokio_util::sync::CancellationToken;
 
 use self::admission::{Admitter, Identified, IdentifiedPages};
 use crate::console_files::ConsoleFiles;
-use crate::start_error::StartError;
+use crate::lifecycle::start_error::StartError;
 
 /// A browser opens six.
 const CONNECTIONS_PER_PERSON_MAX: usize = 32;

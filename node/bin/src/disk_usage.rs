@@ -15,7 +15,7 @@ use comity_store::Space;
 use tokio_util::sync::CancellationToken;
 
 use crate::config::Config;
-use crate::disk_space::free_bytes;
+use crate::lifecycle::disk_space::free_bytes;
 use samples::Samples;
 
 const EVERY: Duration = Duration::from_secs(300);

@@ -11,9 +11,9 @@ use comity_core::members::roster::MemberStatus;
 use crate::config::Config;
 use crate::config::config_file::ConfigFile;
 use crate::known_parties::known_partners;
-use crate::materials::Materials;
+use crate::lifecycle::materials::Materials;
+use crate::lifecycle::start_error::StartError;
 use crate::node_user::NodeUser;
-use crate::start_error::StartError;
 use rules::{Network, Partner, Rules};
 
 #[derive(Debug, clap::Args)]

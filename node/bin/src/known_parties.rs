@@ -3,7 +3,7 @@
 use comity_core::members::genesis::RosterMember;
 use comity_core::members::roster::MemberStatus;
 
-use crate::materials::Materials;
+use crate::lifecycle::materials::Materials;
 
 /// From the newest of the stored roster, the invitation and the genesis.
 pub(crate) fn known_partners(materials: &Materials) -> Vec<(&RosterMember, MemberStatus)> {

@@ -5,13 +5,11 @@
 #![allow(missing_docs, reason = "a comment that would only repeat the name or the error's message is left out")]
 
 mod backup;
-mod bootstrap;
 mod certificate_files;
 pub mod config;
 mod console_files;
 mod console_port;
 mod destroying;
-mod disk_space;
 mod disk_usage;
 mod doctor;
 mod firewall;
@@ -20,36 +18,28 @@ mod health;
 mod jobs;
 mod kept_roster;
 mod known_parties;
+mod lifecycle;
 mod local_status;
 mod logging;
-mod materials;
 mod metrics;
 mod node_user;
 pub mod notify;
-mod open;
 mod packaging;
 mod pins;
-mod ports;
 mod program;
-mod reload;
 mod renewal;
 mod restore;
 mod retention;
 mod revoked_authors;
 mod roster_confirmed;
-mod run;
 mod seal;
 mod sealed_keys;
-mod service_manager;
 mod setup;
 mod shell;
-mod shutdown;
 mod signing_key_files;
 mod signing_keys;
-mod start_error;
 mod token_probe;
 mod warnings;
-mod whole_databases;
 
 use crate::node_user::NodeUser;
 
@@ -72,13 +62,13 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 pub use crate::backup::warning::DEMONSTRATION_VARIABLE;
 pub use comity_identity::token::TOKEN_PROCESS;
 pub use console_files::ConsoleFileError;
+pub use lifecycle::materials::{DnsMaterials, Materials};
+pub use lifecycle::open::{Opened, open};
+pub use lifecycle::start_error::StartError;
+pub use lifecycle::whole_databases::HalfCopied;
 pub use local_status::ask::AskError;
-pub use materials::{DnsMaterials, Materials};
 pub use metrics::tls::MetricsTlsError;
-pub use open::{Opened, open};
 pub use signing_keys::UnfitKey;
-pub use start_error::StartError;
-pub use whole_databases::HalfCopied;
 
 /// The node of a member of a sanctions coalition.
 #[derive(Debug, Parser)]
@@ -261,7 +251,7 @@ fn run_service(path: &std::path::Path, until_stdin_closes: bool) -> ExitCode {
     let result = checked.and_then(|()| start(path, until_stdin_closes));
     let needs_person = is_unfit || result.as_ref().is_err_and(StartError::needs_person);
     let code = exit_code(result);
-    if needs_person { ExitCode::from(service_manager::NEEDS_PERSON) } else { code }
+    if needs_person { ExitCode::from(lifecycle::service_manager::NEEDS_PERSON) } else { code }
 }
 
 fn load(config: &std::path::Path) -> Result<Config, StartError> {
@@ -283,7 +273,7 @@ fn check(path: &std::path::Path) -> Result<(), StartError> {
     let config = load(path)?;
     let materials = Materials::load(&config)?;
     materials.ensure_fit_last(&config)?;
-    materials::store_location(&config)?;
+    lifecycle::materials::store_location(&config)?;
     if let Some((key, problem)) = config.unfit(materials.own.voting) {
         return Err(config::ConfigError::Value { path: path.to_owned(), key, problem }.into());
     }
@@ -396,7 +386,7 @@ fn start(path: &std::path::Path, until_stdin_closes: bool) -> Result<(), StartEr
     let (signals, stop) = (signals.map_err(StartError::Runtime)?, CancellationToken::new());
     let asked = stop.clone();
     signals.spawn(async move {
-        shutdown::asked(until_stdin_closes).await;
+        lifecycle::shutdown::asked(until_stdin_closes).await;
         asked.cancel();
     });
     let mut pause = RESTART_PAUSE_MIN;
@@ -424,7 +414,7 @@ fn run_on_new_runtime(config: &Config, restart_pause: Duration, stop: &Cancellat
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().thread_stack_size(STACK_BYTES).build();
     let runtime = runtime.map_err(StartError::Runtime)?;
     let deadline = Duration::from_millis(config.shutdown_deadline_ms);
-    let result = runtime.block_on(run::run(config.clone(), restart_pause, stop.cancelled()));
+    let result = runtime.block_on(lifecycle::run::run(config.clone(), restart_pause, stop.cancelled()));
     // After a failed start, nothing needs an orderly shutdown.
     runtime.shutdown_timeout(if result.as_ref().err().is_none_or(starts_again) { deadline } else { AFTER_FAILURE });
     result

@@ -22,7 +22,7 @@ use super::manifest::{DUMP, Manifest, STORE_KEY};
 use super::verify::describe;
 use super::{contents, damage, signers, writer};
 use crate::config::{Backup, Config};
-use crate::disk_space::free_bytes;
+use crate::lifecycle::disk_space::free_bytes;
 use crate::{jobs, signing_key_files};
 
 const MB: u64 = 1_000_000;

@@ -11,7 +11,7 @@ use zeroize::Zeroizing;
 
 use super::error::BackupError;
 use crate::config::Config;
-use crate::materials::{store_location, store_password};
+use crate::lifecycle::materials::{store_location, store_password};
 
 /// The options of `pg_restore` that the manual prints, and that a rehearsal uses.
 pub(crate) const LOAD_OPTIONS: [&str; 4] =

@@ -11,7 +11,7 @@ use super::manifest::{Damage, ForeignBackup};
 use super::reader::ReadError;
 use super::rehearsal_error::RehearsalError;
 use crate::config::ConfigError;
-use crate::start_error::StartError;
+use crate::lifecycle::start_error::StartError;
 
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum BackupError {

@@ -21,7 +21,7 @@ use super::manifest::{DATABASE, DUMP, ERASURES, Manifest, STORE_KEY};
 use super::reader::{self, ReadError};
 use super::rehearsal_error::RehearsalError;
 use super::rehearsal_folder::RehearsalFolder;
-use crate::disk_space::free_bytes;
+use crate::lifecycle::disk_space::free_bytes;
 
 const MB: u64 = 1_000_000;
 

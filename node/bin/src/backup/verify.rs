@@ -12,7 +12,7 @@ use super::rehearsal::Rehearsal;
 use super::{files, reader, signers};
 use crate::config::config_file::ConfigFile;
 use crate::config::{Config, ConfigError};
-use crate::materials::store_location;
+use crate::lifecycle::materials::store_location;
 
 #[derive(Debug, clap::Args)]
 pub(super) struct VerifyArgs {

@@ -2,7 +2,7 @@
 
 use super::finding::Finding;
 use super::installation::{Installation, quoted};
-use crate::materials::Materials;
+use crate::lifecycle::materials::Materials;
 
 pub(super) fn check(installation: &Installation<'_>, materials: &Materials) -> Option<Finding> {
     // The list is loaded only while the node needs it.

@@ -9,7 +9,7 @@ use super::credentials::warned_days;
 use super::finding::Finding;
 use super::installation::{Installation, quoted};
 use crate::console_files::ConsoleFiles;
-use crate::materials::Materials;
+use crate::lifecycle::materials::Materials;
 
 const CHECK: &str = "console";
 

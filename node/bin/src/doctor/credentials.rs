@@ -11,8 +11,8 @@ use comity_system::now;
 
 use super::finding::Finding;
 use super::installation::{Installation, READ_LOG, SET_CLOCK, quoted};
-use crate::materials::Materials;
-use crate::start_error::StartError;
+use crate::lifecycle::materials::Materials;
+use crate::lifecycle::start_error::StartError;
 
 const DAY_S: i64 = 86_400;
 

@@ -11,8 +11,8 @@ use tokio::runtime::Runtime;
 
 use super::finding::Finding;
 use super::installation::{Installation, RESTORE, quoted};
-use crate::materials::store_location;
-use crate::whole_databases;
+use crate::lifecycle::materials::store_location;
+use crate::lifecycle::whole_databases;
 
 const CHECK: &str = "database";
 

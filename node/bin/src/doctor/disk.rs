@@ -8,7 +8,7 @@ use comity_core::messages::disk_usage::ByteSize;
 
 use super::finding::Finding;
 use super::installation::{Installation, quoted};
-use crate::disk_space::free_bytes;
+use crate::lifecycle::disk_space::free_bytes;
 
 /// With less, the next writes fail.
 const FULL_BYTES: u64 = 16_000_000;

@@ -11,7 +11,7 @@ use tokio::task::JoinSet;
 use super::finding::Finding;
 use super::installation::Installation;
 use crate::known_parties::known_partners;
-use crate::materials::Materials;
+use crate::lifecycle::materials::Materials;
 
 const CHECK: &str = "partner";
 const LOOKUP_TIMEOUT: Duration = Duration::from_secs(5);

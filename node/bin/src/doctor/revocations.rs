@@ -8,7 +8,7 @@ use comity_identity::revocation::{RevocationList, RevocationStore, folder};
 
 use super::finding::Finding;
 use super::installation::{Installation, quoted};
-use crate::materials::Materials;
+use crate::lifecycle::materials::Materials;
 
 const CHECK: &str = "revocations";
 

@@ -8,7 +8,7 @@ use super::args::Args;
 use super::error::{RestoreError, at};
 use super::unpacked::Unpacked;
 use crate::backup::manifest::{DATABASE, Manifest, STORE_KEY};
-use crate::start_error::StartError;
+use crate::lifecycle::start_error::StartError;
 
 /// The administrator loads PostgreSQL, and says so.
 pub(super) fn ensure_in_place(args: &Args, manifest: &Manifest) -> Result<(), RestoreError> {

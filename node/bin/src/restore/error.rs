@@ -11,9 +11,9 @@ use crate::backup::key::KeyError;
 use crate::backup::manifest::ForeignBackup;
 use crate::backup::reader::ReadError;
 use crate::config::ConfigError;
+use crate::lifecycle::start_error::StartError;
 use crate::local_status::ask::AskError;
 use crate::setup::SetupError;
-use crate::start_error::StartError;
 
 const LOAD_AGAIN: &str = "Drop the database of store.url, create it again, load the newest dump with `pg_restore \
     --single-transaction`, and repeat this command. If no dump is left, leave it empty and add --incomplete-ok";

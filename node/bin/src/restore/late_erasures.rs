@@ -6,7 +6,7 @@ use super::error::{RestoreError, at};
 use super::unpacked::is_restored_from;
 use crate::backup::manifest::{ERASURES, Manifest};
 use crate::config::Config;
-use crate::materials::store_location;
+use crate::lifecycle::materials::store_location;
 
 /// Merges the files. Returns `None`, and changes nothing, if the store was not restored from this backup or is lost
 /// again.

@@ -9,7 +9,7 @@ use super::error::{RestoreError, at};
 use super::unpacked::create_folder;
 use crate::backup::manifest::STORE_KEY;
 use crate::config::Config;
-use crate::materials::store_location;
+use crate::lifecycle::materials::store_location;
 
 /// Returns whether that was the case. It runs as the node's user.
 ///

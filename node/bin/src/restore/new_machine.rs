@@ -16,9 +16,9 @@ use super::{cards, database, invitation, late_erasures, report};
 use crate::backup::manifest::{ARCHIVES, EQUIVALENCES};
 use crate::config::Config;
 use crate::jobs;
-use crate::materials::server_location;
+use crate::lifecycle::materials::server_location;
+use crate::lifecycle::start_error::StartError;
 use crate::setup::{Setup, own_console};
-use crate::start_error::StartError;
 
 /// Beside `node.toml`, until that is written: the lost node's settings, which the administrator can edit if they do not work here.
 const OLD_SETTINGS: &str = "node.toml.restored";

@@ -11,8 +11,8 @@ use super::{database, late_erasures, lost_key, report};
 use crate::backup::signers;
 use crate::config::Config;
 use crate::folder_revocations::adopt_revocations;
+use crate::lifecycle::materials::store_location;
 use crate::local_status::ask::{AskError, ask};
-use crate::materials::store_location;
 use crate::node_user::NodeUser;
 
 pub(super) fn restore(args: &Args, backup: &BackupFile, mut newer: NewerFiles) -> Result<(), RestoreError> {

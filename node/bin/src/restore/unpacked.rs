@@ -14,7 +14,7 @@ use super::backup_file::BackupFile;
 use super::error::{RestoreError, at};
 use super::newer_files::NewerFiles;
 use crate::backup::manifest::{ARCHIVES, DATABASE, ERASURES, Manifest, POLICIES, REVOCATIONS, STORE_KEY};
-use crate::disk_space::free_bytes;
+use crate::lifecycle::disk_space::free_bytes;
 
 const MB: u64 = 1_000_000;
 /// What the node needs to start.

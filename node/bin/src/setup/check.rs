@@ -6,8 +6,8 @@ use std::path::Path;
 use super::error::SetupError;
 use super::layout::Layout;
 use crate::config::Config;
-use crate::materials::Materials;
-use crate::start_error::StartError;
+use crate::lifecycle::materials::Materials;
+use crate::lifecycle::start_error::StartError;
 
 /// Reads a configuration as the unit does: without this shell's variables.
 pub(super) fn load(path: &Path) -> Result<Config, SetupError> {
@@ -30,7 +30,7 @@ fn files(config: &Config) -> Result<(), StartError> {
     // The settings of a lost node name files that no backup has.
     crate::console_files::ConsoleFiles::load(config)?;
     crate::metrics::tls::of_config(config)?;
-    crate::materials::store_location(config).map(drop)
+    crate::lifecycle::materials::store_location(config).map(drop)
 }
 
 fn ports(config: &Config) -> Result<(), SetupError> {

@@ -8,7 +8,7 @@ use comity_identity::key_file::KeyFileError;
 
 use crate::backup::key::KeyError;
 use crate::config::ConfigError;
-use crate::start_error::StartError;
+use crate::lifecycle::start_error::StartError;
 
 const BEGIN_AGAIN: &str =
     "leave the option out. One who is no member yet can begin again, as \"Correct an option\" in docs/install.md says";

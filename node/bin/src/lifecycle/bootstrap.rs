@@ -14,7 +14,7 @@ use comity_system::gzip::unpacked;
 use comity_system::known_lists::{compared_file, known_beside};
 use serde::{Deserialize, Serialize};
 
-use crate::start_error::StartError;
+use crate::lifecycle::start_error::StartError;
 
 const PASSED_FILE: &str = "bootstrap-passed.json";
 

@@ -20,9 +20,9 @@ use rustls_pki_types::CertificateDer;
 use rustls_pki_types::pem::PemObject as _;
 use zeroize::Zeroizing;
 
-use crate::bootstrap::Bootstrap;
 use crate::config::{Config, Tls};
-use crate::start_error::StartError;
+use crate::lifecycle::bootstrap::Bootstrap;
+use crate::lifecycle::start_error::StartError;
 use crate::{certificate_files, kept_roster, signing_key_files, signing_keys};
 
 /// The optional certificate with DNS names.

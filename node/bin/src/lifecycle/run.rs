@@ -23,17 +23,18 @@ use tonic_health::ServingStatus;
 
 use crate::config::{Config, Listen};
 use crate::console_files::ConsoleFiles;
+use crate::lifecycle::open::{Opened, create_private, open_with_progress};
+use crate::lifecycle::ports::Ports;
+use crate::lifecycle::reload::{self, InForce};
+use crate::lifecycle::service_manager;
+use crate::lifecycle::start_error::StartError;
 use crate::local_status::serve::{Phase, serve as serve_local_status};
 use crate::metrics::MetricsPort;
-use crate::open::{Opened, create_private, open_with_progress};
-use crate::ports::Ports;
-use crate::reload::{self, InForce};
 use crate::revoked_authors::RevokedAuthors;
-use crate::start_error::StartError;
 use crate::warnings::{STORE_ROLLED_BACK_ADVICE, WarningLog, follow_damage, follow_serving_state, with_next_step};
 use crate::{
     backup, console_port, destroying, disk_usage, health, kept_roster, notify, renewal, retention, roster_confirmed,
-    service_manager, signing_keys,
+    signing_keys,
 };
 
 /// The time limit for recording the last requests for the local status.

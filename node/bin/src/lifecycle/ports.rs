@@ -13,7 +13,7 @@ use comity_core::messages::warning::Warning;
 use tokio::net::{TcpListener, TcpSocket};
 use tokio_util::sync::CancellationToken;
 
-use crate::start_error::StartError;
+use crate::lifecycle::start_error::StartError;
 
 /// How often the addresses are looked for.
 const LOOK_EVERY: Duration = Duration::from_secs(1);

@@ -19,11 +19,11 @@ use comity_system::now;
 use tokio::signal::unix::Signal;
 use tokio_util::sync::CancellationToken;
 
-use crate::bootstrap::Bootstrap;
 use crate::certificate_files;
 use crate::config::{Config, Console};
 use crate::console_files::ConsoleFiles;
-use crate::start_error::StartError;
+use crate::lifecycle::bootstrap::Bootstrap;
+use crate::lifecycle::start_error::StartError;
 
 /// How often the files are checked. A changed file is read when it was the same in two checks, because it may be half copied.
 const LOOK_EVERY: Duration = Duration::from_secs(2);
