@@ -32,8 +32,8 @@ pub use metrics::{Metrics, MetricsTls};
 pub use records::{Exchange, Store};
 pub use renewal::Renewal;
 
+use crate::keys::sealed_keys::SealedKeys;
 use crate::notify::Notify;
-use crate::sealed_keys::SealedKeys;
 
 /// The content of the configuration file. Paths are relative to the file's folder.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]

@@ -5,7 +5,6 @@
 #![allow(missing_docs, reason = "a comment that would only repeat the name or the error's message is left out")]
 
 mod backup;
-mod certificate_files;
 pub mod config;
 mod console_files;
 mod console_port;
@@ -13,10 +12,10 @@ mod destroying;
 mod disk_usage;
 mod doctor;
 mod firewall;
-mod folder_revocations;
 mod health;
 mod jobs;
 mod kept_roster;
+mod keys;
 mod known_parties;
 mod lifecycle;
 mod local_status;
@@ -25,20 +24,12 @@ mod metrics;
 mod node_user;
 pub mod notify;
 mod packaging;
-mod pins;
 mod program;
-mod renewal;
 mod restore;
 mod retention;
-mod revoked_authors;
 mod roster_confirmed;
-mod seal;
-mod sealed_keys;
 mod setup;
 mod shell;
-mod signing_key_files;
-mod signing_keys;
-mod token_probe;
 mod warnings;
 
 use crate::node_user::NodeUser;
@@ -62,13 +53,13 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 pub use crate::backup::warning::DEMONSTRATION_VARIABLE;
 pub use comity_identity::token::TOKEN_PROCESS;
 pub use console_files::ConsoleFileError;
+pub use keys::signing_keys::UnfitKey;
 pub use lifecycle::materials::{DnsMaterials, Materials};
 pub use lifecycle::open::{Opened, open};
 pub use lifecycle::start_error::StartError;
 pub use lifecycle::whole_databases::HalfCopied;
 pub use local_status::ask::AskError;
 pub use metrics::tls::MetricsTlsError;
-pub use signing_keys::UnfitKey;
 
 /// The node of a member of a sanctions coalition.
 #[derive(Debug, Parser)]
@@ -127,12 +118,12 @@ enum Command {
     /// Seal the store's key and the signing keys as systemd credentials, and delete their files
     ///
     /// Root runs this on an installed node, which it restarts. systemd seals with the machine's TPM, if it has one.
-    Seal(seal::Args),
+    Seal(keys::seal::Args),
     /// Fetch a new certificate now, with the command in [renewal]
     ///
     /// The node does this by itself when half of its certificate's lifetime has passed. Started by root, it runs as the node's user.
     #[command(after_long_help = "Example:\n  runuser -u comity -- comity-node renew")]
-    Renew(renewal::command::RenewOptions),
+    Renew(keys::renewal::command::RenewOptions),
     /// Check the node on this machine, running or not, and say what fixes each problem
     ///
     /// It checks configuration, permissions, keys, certificates, disk, database, each partner, clock, quorum and backups, and repairs
@@ -198,14 +189,14 @@ pub fn main_with(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
         }
     };
     if !matches!(line.command, Command::Seal(_) | Command::Run { .. }) {
-        match seal::run_with_credentials(&named_configuration(&arguments)) {
+        match keys::seal::run_with_credentials(&named_configuration(&arguments)) {
             Ok(Some(code)) => return code,
             Ok(None) => {}
             Err(error) => print_line(&mut std::io::stderr(), &format!("warning: the sealed keys do not open: {error}")),
         }
     }
     match line.command {
-        Command::Seal(args) => exit_code(seal::run(&args)),
+        Command::Seal(args) => exit_code(keys::seal::run(&args)),
         Command::Config(ConfigCommand::Check { config }) => exit_code(check_as_node(&config.path)),
         Command::Run { config, until_stdin_closes, as_service: false } => {
             exit_code(start(&config.path, until_stdin_closes))
@@ -213,8 +204,8 @@ pub fn main_with(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
         Command::Run { config, until_stdin_closes, as_service: true } => run_service(&config.path, until_stdin_closes),
         Command::Status { config, json } => exit_code(status(&config.path, json)),
         Command::Backup(args) => exit_code(backup::run(args)),
-        Command::Unpin { config } => exit_code(pins::unpin(&config)),
-        Command::Renew(options) => exit_code(renewal::command::run(options)),
+        Command::Unpin { config } => exit_code(keys::pins::unpin(&config)),
+        Command::Renew(options) => exit_code(keys::renewal::command::run(options)),
         Command::Doctor(args) => exit_code(doctor::run(args)),
         Command::Firewall(args) => exit_code(firewall::run(args)),
         Command::Notify(NotifyCommand::Test { config, to }) => exit_code(notify_test(&config.path, &to)),

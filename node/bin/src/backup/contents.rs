@@ -17,7 +17,7 @@ use super::manifest::{
 };
 use super::writer::Writer;
 use crate::config::{Config, Console};
-use crate::signing_key_files::token_key;
+use crate::keys::signing_key_files::token_key;
 
 /// A file beside the database.
 pub(super) struct Source {

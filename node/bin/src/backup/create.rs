@@ -22,8 +22,9 @@ use super::manifest::{DUMP, Manifest, STORE_KEY};
 use super::verify::describe;
 use super::{contents, damage, signers, writer};
 use crate::config::{Backup, Config};
+use crate::jobs;
+use crate::keys::signing_key_files;
 use crate::lifecycle::disk_space::free_bytes;
-use crate::{jobs, signing_key_files};
 
 const MB: u64 = 1_000_000;
 /// A backup leaves so much room on a disk, which may be the node's.

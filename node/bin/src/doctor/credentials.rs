@@ -96,7 +96,7 @@ fn refused(installation: &Installation<'_>, error: &StartError) -> Finding {
             Finding::failed("keys", message, "less /usr/share/doc/comity/docs/sealed-keys.md")
         }
         StartError::SigningKey(_) | StartError::UnfitKey(_) => {
-            let row = crate::signing_key_files::last_row(config);
+            let row = crate::keys::signing_key_files::last_row(config);
             let node = install_key(installation, "node", row.as_ref().map(|row| row.node_key), &config.keys.node);
             let decision =
                 install_key(installation, "decision", row.map(|row| row.decision_key), &config.keys.decision);

@@ -7,8 +7,8 @@ use comity_identity::SigningKeyFile;
 use super::finding::Finding;
 use super::installation::{Installation, quoted};
 use crate::config::Config;
-use crate::sealed_keys::{HOST_KEY_RISK, TPM_LIBRARIES, has_tpm, name_of};
-use crate::signing_key_files::{plain_file, plain_secrets, token_key};
+use crate::keys::sealed_keys::{HOST_KEY_RISK, TPM_LIBRARIES, has_tpm, name_of};
+use crate::keys::signing_key_files::{plain_file, plain_secrets, token_key};
 
 /// Only root can look into the credentials, so this is called before the rights of the node's user are taken.
 pub(super) fn of_sealing(installation: &Installation<'_>) -> Option<Finding> {

@@ -19,9 +19,9 @@ use comity_system::now;
 use tokio::signal::unix::Signal;
 use tokio_util::sync::CancellationToken;
 
-use crate::certificate_files;
 use crate::config::{Config, Console};
 use crate::console_files::ConsoleFiles;
+use crate::keys::certificate_files;
 use crate::lifecycle::bootstrap::Bootstrap;
 use crate::lifecycle::start_error::StartError;
 

@@ -23,6 +23,8 @@ use tonic_health::ServingStatus;
 
 use crate::config::{Config, Listen};
 use crate::console_files::ConsoleFiles;
+use crate::keys::revoked_authors::RevokedAuthors;
+use crate::keys::{renewal, signing_keys};
 use crate::lifecycle::open::{Opened, create_private, open_with_progress};
 use crate::lifecycle::ports::Ports;
 use crate::lifecycle::reload::{self, InForce};
@@ -30,12 +32,8 @@ use crate::lifecycle::service_manager;
 use crate::lifecycle::start_error::StartError;
 use crate::local_status::serve::{Phase, serve as serve_local_status};
 use crate::metrics::MetricsPort;
-use crate::revoked_authors::RevokedAuthors;
 use crate::warnings::{STORE_ROLLED_BACK_ADVICE, WarningLog, follow_damage, follow_serving_state, with_next_step};
-use crate::{
-    backup, console_port, destroying, disk_usage, health, kept_roster, notify, renewal, retention, roster_confirmed,
-    signing_keys,
-};
+use crate::{backup, console_port, destroying, disk_usage, health, kept_roster, notify, retention, roster_confirmed};
 
 /// The time limit for recording the last requests for the local status.
 const LAST_COUNTS: Duration = Duration::from_secs(2);
@@ -140,7 +138,7 @@ pub(crate) async fn run(
     let health_port = health_port.map(|port| listeners.serve_health(port, Routes::new(health_service)));
     let mut tasks = JoinSet::new();
     // These run before the access log is confirmed, because restoring a log requires writing to it.
-    tasks.spawn(crate::token_probe::run(Arc::clone(&node), shutdown.clone()));
+    tasks.spawn(crate::keys::token_probe::run(Arc::clone(&node), shutdown.clone()));
     tasks.spawn(health::report(Arc::clone(&node), reporter, shutdown.clone()));
     if let Some(port) = metrics_port {
         tasks.spawn(port.serve(Arc::clone(&node), shutdown.clone()));
@@ -168,7 +166,7 @@ pub(crate) async fn run(
         node: Arc::clone(&node),
     };
     tasks.spawn(reload::follow(in_force, hangups, shutdown.clone()));
-    tasks.spawn(crate::pins::follow(Arc::clone(&node), shutdown.clone()));
+    tasks.spawn(crate::keys::pins::follow(Arc::clone(&node), shutdown.clone()));
     let to_renew = (listeners.credentials.clone(), listeners.trust.clone());
     tasks.spawn(renewal::follow(Arc::clone(&node), Arc::clone(&config), to_renew, shutdown.clone()));
     // A recipient may need a newer roster to reach the members that confirm its access log.

@@ -11,9 +11,9 @@ use comity_identity::tls::TlsSetupError;
 use comity_identity::{ChainError, CredentialsError, InvalidTrust, SigningKeyError};
 
 use crate::config::ConfigError;
+use crate::keys::signing_keys::{ReplacedNode, UnfitKey};
 use crate::lifecycle::whole_databases::HalfCopied;
 use crate::local_status::ask::AskError;
-use crate::signing_keys::{ReplacedNode, UnfitKey};
 
 #[derive(Debug, thiserror::Error)]
 pub enum StartError {

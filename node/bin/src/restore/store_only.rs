@@ -10,7 +10,7 @@ use super::unpacked::Unpacked;
 use super::{database, late_erasures, lost_key, report};
 use crate::backup::signers;
 use crate::config::Config;
-use crate::folder_revocations::adopt_revocations;
+use crate::keys::folder_revocations::adopt_revocations;
 use crate::lifecycle::materials::store_location;
 use crate::local_status::ask::{AskError, ask};
 use crate::node_user::NodeUser;

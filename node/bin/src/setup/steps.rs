@@ -21,9 +21,9 @@ use super::settings::{Prepared, own_console};
 use super::{ask, check, contexts, report, service};
 use crate::backup;
 use crate::config::Config;
-use crate::folder_revocations::adopt_revocations;
+use crate::keys::folder_revocations::adopt_revocations;
+use crate::keys::signing_key_files::token_key;
 use crate::local_status::Standing;
-use crate::signing_key_files::token_key;
 
 #[derive(Debug)]
 pub(crate) struct Setup {

@@ -18,7 +18,7 @@ use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
 use crate::config::Config;
-use crate::signing_key_files::{self, ROW_FILE, awaited, last_row};
+use crate::keys::signing_key_files::{self, ROW_FILE, awaited, last_row};
 
 /// If the data folder is lost or from a backup, the known roster may be older than the keys.
 const NEWER_LIST: &str = ". If the members have agreed on this key and this node cannot know that, name their list in the configuration, before the \

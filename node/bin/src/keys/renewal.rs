@@ -15,8 +15,8 @@ use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
 use self::fetch::{Fetcher, due_at};
-use crate::certificate_files::{self, Replacement};
 use crate::config::Config;
+use crate::keys::certificate_files::{self, Replacement};
 
 /// The key of its warning.
 const SETTING: &str = "renewal";

@@ -18,7 +18,7 @@ use comity_identity::{SigningKeyError, SigningKeyFile};
 use comity_system::file::folder_of;
 
 use crate::config::Config;
-use crate::sealed_keys::{SealedKeys, name_of, names_in};
+use crate::keys::sealed_keys::{SealedKeys, name_of, names_in};
 
 /// The member's last known row of the roster, in the data folder. `config check` reads it, because
 /// a running node locks the log.

@@ -6,7 +6,7 @@ use comity_identity::pki::{ReceivedRequest, days};
 use comity_identity::{Authority, TrustStore};
 
 use super::*;
-use crate::certificate_files;
+use crate::keys::certificate_files;
 
 fn days_ago(count: i64) -> Timestamp {
     Timestamp::from_micros(now().as_micros() - count * 86_400_000_000).unwrap()

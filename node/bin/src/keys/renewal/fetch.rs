@@ -11,8 +11,8 @@ use comity_identity::pki::Request;
 use comity_identity::{ChainError, Credentials, CredentialsError, PkiError, RefusedCertificate, SharedTrust};
 use comity_system::now;
 
-use crate::certificate_files::Replacement;
 use crate::config::{Renewal, Tls};
+use crate::keys::certificate_files::Replacement;
 use crate::program::{self, Call, ProgramError};
 
 /// How long to wait for a certificate that is not valid yet, because the PKI's clock is ahead.
