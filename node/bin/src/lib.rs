@@ -11,15 +11,13 @@ mod console_port;
 mod destroying;
 mod disk_usage;
 mod doctor;
-mod firewall;
 mod health;
 mod jobs;
-mod kept_roster;
 mod keys;
-mod known_parties;
 mod lifecycle;
 mod local_status;
 mod logging;
+mod members;
 mod metrics;
 mod node_user;
 pub mod notify;
@@ -27,7 +25,6 @@ mod packaging;
 mod program;
 mod restore;
 mod retention;
-mod roster_confirmed;
 mod setup;
 mod shell;
 mod warnings;
@@ -136,7 +133,7 @@ enum Command {
     #[command(
         after_long_help = "Examples:\n  comity-node firewall\n  comity-node firewall --nftables --from DE=192.0.2.0/24"
     )]
-    Firewall(firewall::Args),
+    Firewall(members::firewall::Args),
     /// Notifications that tell people that something waits for them
     #[command(subcommand)]
     Notify(NotifyCommand),
@@ -207,7 +204,7 @@ pub fn main_with(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
         Command::Unpin { config } => exit_code(keys::pins::unpin(&config)),
         Command::Renew(options) => exit_code(keys::renewal::command::run(options)),
         Command::Doctor(args) => exit_code(doctor::run(args)),
-        Command::Firewall(args) => exit_code(firewall::run(args)),
+        Command::Firewall(args) => exit_code(members::firewall::run(args)),
         Command::Notify(NotifyCommand::Test { config, to }) => exit_code(notify_test(&config.path, &to)),
         Command::Restore(args) => exit_code(restore::run(*args)),
         Command::Setup(args) => exit_code(setup::run(*args)),

@@ -9,8 +9,8 @@ use comity_core::values::canonical;
 use super::error::BackupError;
 use super::manifest::{ForeignBackup, Manifest};
 use crate::config::Config;
-use crate::kept_roster;
 use crate::keys::signing_key_files;
+use crate::members::kept_roster;
 
 pub(crate) fn read_genesis(path: &Path) -> Result<Genesis, BackupError> {
     let failed = |problem| BackupError::Genesis { path: path.to_owned(), problem };

@@ -10,8 +10,8 @@ use tokio::task::JoinSet;
 
 use super::finding::Finding;
 use super::installation::Installation;
-use crate::known_parties::known_partners;
 use crate::lifecycle::materials::Materials;
+use crate::members::known_parties::known_partners;
 
 const CHECK: &str = "partner";
 const LOOKUP_TIMEOUT: Duration = Duration::from_secs(5);

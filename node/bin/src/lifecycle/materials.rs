@@ -21,10 +21,10 @@ use rustls_pki_types::pem::PemObject as _;
 use zeroize::Zeroizing;
 
 use crate::config::{Config, Tls};
-use crate::kept_roster;
 use crate::keys::{certificate_files, signing_key_files, signing_keys};
 use crate::lifecycle::bootstrap::Bootstrap;
 use crate::lifecycle::start_error::StartError;
+use crate::members::kept_roster;
 
 /// The optional certificate with DNS names.
 #[derive(Debug)]

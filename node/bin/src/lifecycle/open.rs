@@ -14,7 +14,7 @@ use crate::keys::{signing_key_files, signing_keys};
 use crate::lifecycle::materials::{Materials, store_location};
 use crate::lifecycle::start_error::StartError;
 use crate::lifecycle::{disk_space, whole_databases};
-use crate::roster_confirmed;
+use crate::members::roster_confirmed;
 
 /// After the national store's server went away while the store was opened.
 const AGAIN_AFTER: Duration = Duration::from_secs(1);

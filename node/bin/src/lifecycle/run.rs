@@ -31,9 +31,10 @@ use crate::lifecycle::reload::{self, InForce};
 use crate::lifecycle::service_manager;
 use crate::lifecycle::start_error::StartError;
 use crate::local_status::serve::{Phase, serve as serve_local_status};
+use crate::members::{kept_roster, roster_confirmed};
 use crate::metrics::MetricsPort;
 use crate::warnings::{STORE_ROLLED_BACK_ADVICE, WarningLog, follow_damage, follow_serving_state, with_next_step};
-use crate::{backup, console_port, destroying, disk_usage, health, kept_roster, notify, retention, roster_confirmed};
+use crate::{backup, console_port, destroying, disk_usage, health, notify, retention};
 
 /// The time limit for recording the last requests for the local status.
 const LAST_COUNTS: Duration = Duration::from_secs(2);

@@ -10,9 +10,9 @@ use comity_core::members::roster::MemberStatus;
 
 use crate::config::Config;
 use crate::config::config_file::ConfigFile;
-use crate::known_parties::known_partners;
 use crate::lifecycle::materials::Materials;
 use crate::lifecycle::start_error::StartError;
+use crate::members::known_parties::known_partners;
 use crate::node_user::NodeUser;
 use rules::{Network, Partner, Rules};
 

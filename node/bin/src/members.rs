@@ -1,0 +1,6 @@
+//! What the node keeps of the roster outside its stores, and the firewall rules that follow from it.
+
+pub(crate) mod firewall;
+pub(crate) mod kept_roster;
+pub(crate) mod known_parties;
+pub(crate) mod roster_confirmed;
