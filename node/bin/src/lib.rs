@@ -6,8 +6,7 @@
 
 mod backup;
 pub mod config;
-mod console_files;
-mod console_port;
+mod console;
 mod destroying;
 mod disk_usage;
 mod doctor;
@@ -49,7 +48,7 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 pub use crate::backup::warning::DEMONSTRATION_VARIABLE;
 pub use comity_identity::token::TOKEN_PROCESS;
-pub use console_files::ConsoleFileError;
+pub use console::console_files::ConsoleFileError;
 pub use keys::signing_keys::UnfitKey;
 pub use lifecycle::materials::{DnsMaterials, Materials};
 pub use lifecycle::open::{Opened, open};
@@ -270,7 +269,7 @@ fn check(path: &std::path::Path) -> Result<(), StartError> {
         return Err(config::ConfigError::Value { path: path.to_owned(), key: "renewal.command", problem }.into());
     }
     metrics::tls::of_config(&config)?;
-    let console = console_files::ConsoleFiles::load(&config)?;
+    let console = console::console_files::ConsoleFiles::load(&config)?;
     let dns = match (&materials.dns, &config.operator.dns) {
         (Some(DnsMaterials { refused: Some(refused), .. }), Some(files)) => {
             return Err(StartError::DnsCertificate { path: files.certificate.clone(), source: refused.clone() });

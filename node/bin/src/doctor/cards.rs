@@ -6,7 +6,7 @@ use comity_identity::browser::{CardAuthority, CardRevocations, CardTrust};
 
 use super::finding::Finding;
 use super::installation::Installation;
-use crate::console_files::ConsoleFiles;
+use crate::console::console_files::ConsoleFiles;
 
 const CHECK: &str = "cards";
 

@@ -8,7 +8,7 @@ use super::cards;
 use super::credentials::warned_days;
 use super::finding::Finding;
 use super::installation::{Installation, quoted};
-use crate::console_files::ConsoleFiles;
+use crate::console::console_files::ConsoleFiles;
 use crate::lifecycle::materials::Materials;
 
 const CHECK: &str = "console";

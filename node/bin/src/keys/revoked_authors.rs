@@ -5,7 +5,7 @@ use comity_core::{MemberId, Timestamp};
 use comity_identity::SharedTrust;
 use comity_identity::revocation::CertificateId;
 
-use crate::console_files::SharedCards;
+use crate::console::console_files::SharedCards;
 
 pub(crate) struct RevokedAuthors {
     pub(crate) member: MemberId,

@@ -20,7 +20,7 @@ use tokio::signal::unix::Signal;
 use tokio_util::sync::CancellationToken;
 
 use crate::config::{Config, Console};
-use crate::console_files::ConsoleFiles;
+use crate::console::console_files::ConsoleFiles;
 use crate::keys::certificate_files;
 use crate::lifecycle::bootstrap::Bootstrap;
 use crate::lifecycle::start_error::StartError;

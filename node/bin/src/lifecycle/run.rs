@@ -22,7 +22,8 @@ use tonic::service::Routes;
 use tonic_health::ServingStatus;
 
 use crate::config::{Config, Listen};
-use crate::console_files::ConsoleFiles;
+use crate::console::console_files::ConsoleFiles;
+use crate::console::console_port;
 use crate::keys::revoked_authors::RevokedAuthors;
 use crate::keys::{renewal, signing_keys};
 use crate::lifecycle::open::{Opened, create_private, open_with_progress};
@@ -34,7 +35,7 @@ use crate::local_status::serve::{Phase, serve as serve_local_status};
 use crate::members::{kept_roster, roster_confirmed};
 use crate::metrics::MetricsPort;
 use crate::warnings::{STORE_ROLLED_BACK_ADVICE, WarningLog, follow_damage, follow_serving_state, with_next_step};
-use crate::{backup, console_port, destroying, disk_usage, health, notify, retention};
+use crate::{backup, destroying, disk_usage, health, notify, retention};
 
 /// The time limit for recording the last requests for the local status.
 const LAST_COUNTS: Duration = Duration::from_secs(2);

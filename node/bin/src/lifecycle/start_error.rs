@@ -87,7 +87,7 @@ pub enum StartError {
     #[error(transparent)]
     MetricsTls(#[from] crate::metrics::tls::MetricsTlsError),
     #[error(transparent)]
-    Console(#[from] crate::console_files::ConsoleFileError),
+    Console(#[from] crate::console::console_files::ConsoleFileError),
     #[error("equivalences {path}: {problem}")]
     Equivalences { path: PathBuf, problem: String },
     #[error("{setting} {path}: {problem}")]

@@ -14,7 +14,7 @@ use tokio::sync::watch;
 
 use super::{LocalStatus, Standing, address, own_user};
 use crate::config::Config;
-use crate::console_port::refused_cards::RefusedCards;
+use crate::console::console_port::refused_cards::RefusedCards;
 
 /// How long a client may take to read an answer.
 const READ_WITHIN: Duration = Duration::from_secs(5);

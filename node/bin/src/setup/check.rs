@@ -28,7 +28,7 @@ fn files(config: &Config) -> Result<(), StartError> {
     let materials = Materials::load(config)?;
     materials.ensure_fit_last(config)?;
     // The settings of a lost node name files that no backup has.
-    crate::console_files::ConsoleFiles::load(config)?;
+    crate::console::console_files::ConsoleFiles::load(config)?;
     crate::metrics::tls::of_config(config)?;
     crate::lifecycle::materials::store_location(config).map(drop)
 }

@@ -21,7 +21,7 @@ use tokio_rustls::server::TlsStream;
 use tokio_util::sync::CancellationToken;
 
 use self::admission::{Admitter, Identified, IdentifiedPages};
-use crate::console_files::ConsoleFiles;
+use crate::console::console_files::ConsoleFiles;
 use crate::lifecycle::start_error::StartError;
 
 /// A browser opens six.

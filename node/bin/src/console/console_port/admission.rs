@@ -18,7 +18,7 @@ use tonic::codegen::Service;
 use tonic::transport::Channel;
 
 use super::refused_cards::RefusedCards;
-use crate::console_files::SharedCards;
+use crate::console::console_files::SharedCards;
 
 /// On an open connection, beside the check of each request.
 const CARD_CHECK_EVERY: Duration = Duration::from_secs(2);

@@ -11,7 +11,7 @@ use comity_identity::shared::Shared;
 use comity_system::now;
 
 use crate::config::{Config, Console};
-use crate::console_port::refused_cards::RefusedCards;
+use crate::console::console_port::refused_cards::RefusedCards;
 
 /// Clones share the certificate and the cards, which can be reloaded.
 #[derive(Debug, Clone)]
