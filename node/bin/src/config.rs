@@ -33,7 +33,7 @@ pub use records::{Exchange, Store};
 pub use renewal::Renewal;
 
 use crate::keys::sealed_keys::SealedKeys;
-use crate::notify::Notify;
+use crate::monitoring::notify::Notify;
 
 /// The content of the configuration file. Paths are relative to the file's folder.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]

@@ -25,8 +25,8 @@ use comity_identity::with_causes;
 
 use crate::config::Config;
 use crate::config::config_file::ConfigFile;
-use crate::local_status::Standing;
-use crate::local_status::ask::{AskError, ask};
+use crate::monitoring::local_status::Standing;
+use crate::monitoring::local_status::ask::{AskError, ask};
 use crate::node_user::NodeUser;
 use finding::{Finding, Report, Verdict};
 use installation::{Installation, quoted};

@@ -8,25 +8,19 @@ mod backup;
 pub mod config;
 mod console;
 mod destroying;
-mod disk_usage;
 mod doctor;
-mod health;
 mod jobs;
 mod keys;
 mod lifecycle;
-mod local_status;
-mod logging;
 mod members;
-mod metrics;
+pub mod monitoring;
 mod node_user;
-pub mod notify;
 mod packaging;
 mod program;
 mod restore;
 mod retention;
 mod setup;
 mod shell;
-mod warnings;
 
 use crate::node_user::NodeUser;
 
@@ -54,8 +48,8 @@ pub use lifecycle::materials::{DnsMaterials, Materials};
 pub use lifecycle::open::{Opened, open};
 pub use lifecycle::start_error::StartError;
 pub use lifecycle::whole_databases::HalfCopied;
-pub use local_status::ask::AskError;
-pub use metrics::tls::MetricsTlsError;
+pub use monitoring::local_status::ask::AskError;
+pub use monitoring::metrics::tls::MetricsTlsError;
 
 /// The node of a member of a sanctions coalition.
 #[derive(Debug, Parser)]
@@ -268,7 +262,7 @@ fn check(path: &std::path::Path) -> Result<(), StartError> {
     if let Some(Err(problem)) = config.renewal.as_ref().map(|renewal| program::ensure_executable(&renewal.program())) {
         return Err(config::ConfigError::Value { path: path.to_owned(), key: "renewal.command", problem }.into());
     }
-    metrics::tls::of_config(&config)?;
+    monitoring::metrics::tls::of_config(&config)?;
     let console = console::console_files::ConsoleFiles::load(&config)?;
     let dns = match (&materials.dns, &config.operator.dns) {
         (Some(DnsMaterials { refused: Some(refused), .. }), Some(files)) => {
@@ -314,16 +308,17 @@ fn check(path: &std::path::Path) -> Result<(), StartError> {
 
 /// Checks that the program in `[notify]` can be started on this machine.
 fn ensure_notifies(path: &std::path::Path, config: &Config) -> Result<(), StartError> {
-    let checked = config.notify.as_ref().map_or(Ok(()), notify::Notify::check_program);
+    let checked = config.notify.as_ref().map_or(Ok(()), monitoring::notify::Notify::check_program);
     checked.map_err(|(key, problem)| config::ConfigError::Value { path: path.to_owned(), key, problem }.into())
 }
 
 fn notify_test(path: &std::path::Path, to: &str) -> Result<(), StartError> {
     let config = load(path)?;
     ensure_notifies(path, &config)?;
-    let settings = config.notify.as_ref().ok_or_else(|| notify::TestError::Nobody { path: path.to_owned() })?;
+    let settings =
+        config.notify.as_ref().ok_or_else(|| monitoring::notify::TestError::Nobody { path: path.to_owned() })?;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(StartError::Runtime)?;
-    let sent = runtime.block_on(notify::test(settings, to))?;
+    let sent = runtime.block_on(monitoring::notify::test(settings, to))?;
     print_line(&mut std::io::stdout(), &sent);
     Ok(())
 }
@@ -331,7 +326,7 @@ fn notify_test(path: &std::path::Path, to: &str) -> Result<(), StartError> {
 fn status(path: &std::path::Path, json: bool) -> Result<(), StartError> {
     let config = load(path)?;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(StartError::Runtime)?;
-    let status = match runtime.block_on(local_status::ask::ask(&config)) {
+    let status = match runtime.block_on(monitoring::local_status::ask::ask(&config)) {
         Ok(status) => status,
         Err(error @ AskError::NotRunning { .. }) => {
             // Report why it cannot start, if that can be found out.
@@ -364,7 +359,7 @@ const RESTART_PAUSE_MAX: Duration = Duration::from_secs(600);
 
 fn start(path: &std::path::Path, until_stdin_closes: bool) -> Result<(), StartError> {
     let config = load(path)?;
-    let _summaries = logging::start(&config.log).map_err(StartError::Runtime)?;
+    let _summaries = monitoring::logging::start(&config.log).map_err(StartError::Runtime)?;
     if let Some((key, problem)) = config.unfit(true) {
         tracing::warn!("{}: {key}: {problem}", path.display());
     }

@@ -75,7 +75,7 @@ fn settings(installation: &Installation<'_>) -> Vec<Finding> {
     let renewal =
         config.renewal.as_ref().and_then(|renewal| crate::program::ensure_executable(&renewal.program()).err());
     let renewal = renewal.map(|problem| format!("renewal.command: {problem}"));
-    let metrics = crate::metrics::tls::of_config(config).err().map(|error| with_causes(&error));
+    let metrics = crate::monitoring::metrics::tls::of_config(config).err().map(|error| with_causes(&error));
     [notify, renewal, metrics]
         .into_iter()
         .flatten()

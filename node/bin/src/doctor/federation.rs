@@ -6,7 +6,7 @@ use comity_core::members::genesis::Genesis;
 use super::finding::Finding;
 use super::installation::SET_CLOCK;
 use super::partners::Partner;
-use crate::local_status::{LocalStatus, Standing};
+use crate::monitoring::local_status::{LocalStatus, Standing};
 
 /// The same limit as that of the running node.
 const CLOCKS_APART_MAX_S: u64 = 30;

@@ -4,8 +4,8 @@ use std::net::TcpListener;
 
 use super::finding::Finding;
 use super::installation::{Installation, READ_LOG};
-use crate::local_status::ask::AskError;
-use crate::local_status::{LocalStatus, Standing};
+use crate::monitoring::local_status::ask::AskError;
+use crate::monitoring::local_status::{LocalStatus, Standing};
 
 const CHECK: &str = "node";
 const SHOW_ADDRESSES: &str = "ip address   # and bring the interface up, or correct the setting";

@@ -20,7 +20,7 @@ use crate::keys::sealed_keys::{
     CREDENTIAL_ID, HOST_KEY_RISK, OF_SERVICE, TPM_LIBRARIES, credential_name, has_tpm, name_of,
 };
 use crate::keys::signing_key_files::{plain_file, plain_secrets};
-use crate::local_status::Standing;
+use crate::monitoring::local_status::Standing;
 use crate::node_user::NodeUser;
 use crate::setup::{SetupError, service};
 

@@ -31,11 +31,14 @@ use crate::lifecycle::ports::Ports;
 use crate::lifecycle::reload::{self, InForce};
 use crate::lifecycle::service_manager;
 use crate::lifecycle::start_error::StartError;
-use crate::local_status::serve::{Phase, serve as serve_local_status};
 use crate::members::{kept_roster, roster_confirmed};
-use crate::metrics::MetricsPort;
-use crate::warnings::{STORE_ROLLED_BACK_ADVICE, WarningLog, follow_damage, follow_serving_state, with_next_step};
-use crate::{backup, destroying, disk_usage, health, notify, retention};
+use crate::monitoring::local_status::serve::{Phase, serve as serve_local_status};
+use crate::monitoring::metrics::MetricsPort;
+use crate::monitoring::warnings::{
+    STORE_ROLLED_BACK_ADVICE, WarningLog, follow_damage, follow_serving_state, with_next_step,
+};
+use crate::monitoring::{disk_usage, health, notify};
+use crate::{backup, destroying, retention};
 
 /// The time limit for recording the last requests for the local status.
 const LAST_COUNTS: Duration = Duration::from_secs(2);

@@ -13,14 +13,14 @@ use comity_identity::{ChainError, CredentialsError, InvalidTrust, SigningKeyErro
 use crate::config::ConfigError;
 use crate::keys::signing_keys::{ReplacedNode, UnfitKey};
 use crate::lifecycle::whole_databases::HalfCopied;
-use crate::local_status::ask::AskError;
+use crate::monitoring::local_status::ask::AskError;
 
 #[derive(Debug, thiserror::Error)]
 pub enum StartError {
     #[error(transparent)]
     Config(#[from] ConfigError),
     #[error(transparent)]
-    Notify(#[from] crate::notify::TestError),
+    Notify(#[from] crate::monitoring::notify::TestError),
     #[error("genesis {path}: {source}")]
     GenesisFile { path: PathBuf, source: std::io::Error },
     #[error("genesis {path}: {source}")]
@@ -85,7 +85,7 @@ pub enum StartError {
     #[error(transparent)]
     Tls(#[from] TlsSetupError),
     #[error(transparent)]
-    MetricsTls(#[from] crate::metrics::tls::MetricsTlsError),
+    MetricsTls(#[from] crate::monitoring::metrics::tls::MetricsTlsError),
     #[error(transparent)]
     Console(#[from] crate::console::console_files::ConsoleFileError),
     #[error("equivalences {path}: {problem}")]

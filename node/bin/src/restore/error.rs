@@ -12,7 +12,7 @@ use crate::backup::manifest::ForeignBackup;
 use crate::backup::reader::ReadError;
 use crate::config::ConfigError;
 use crate::lifecycle::start_error::StartError;
-use crate::local_status::ask::AskError;
+use crate::monitoring::local_status::ask::AskError;
 use crate::setup::SetupError;
 
 const LOAD_AGAIN: &str = "Drop the database of store.url, create it again, load the newest dump with `pg_restore \

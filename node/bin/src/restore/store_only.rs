@@ -12,7 +12,7 @@ use crate::backup::signers;
 use crate::config::Config;
 use crate::keys::folder_revocations::adopt_revocations;
 use crate::lifecycle::materials::store_location;
-use crate::local_status::ask::{AskError, ask};
+use crate::monitoring::local_status::ask::{AskError, ask};
 use crate::node_user::NodeUser;
 
 pub(super) fn restore(args: &Args, backup: &BackupFile, mut newer: NewerFiles) -> Result<(), RestoreError> {

@@ -29,7 +29,7 @@ fn files(config: &Config) -> Result<(), StartError> {
     materials.ensure_fit_last(config)?;
     // The settings of a lost node name files that no backup has.
     crate::console::console_files::ConsoleFiles::load(config)?;
-    crate::metrics::tls::of_config(config)?;
+    crate::monitoring::metrics::tls::of_config(config)?;
     crate::lifecycle::materials::store_location(config).map(drop)
 }
 

@@ -5,8 +5,8 @@ use std::time::{Duration, Instant};
 
 use super::error::SetupError;
 use crate::config::Config;
-use crate::local_status::ask::ask;
-use crate::local_status::{LocalStatus, Standing};
+use crate::monitoring::local_status::ask::ask;
+use crate::monitoring::local_status::{LocalStatus, Standing};
 
 const NODE: &str = "comity-node.service";
 /// A first start replays the invitation, which can take longer. Then the person is told how to look again.

@@ -23,7 +23,7 @@ use crate::backup;
 use crate::config::Config;
 use crate::keys::folder_revocations::adopt_revocations;
 use crate::keys::signing_key_files::token_key;
-use crate::local_status::Standing;
+use crate::monitoring::local_status::Standing;
 
 #[derive(Debug)]
 pub(crate) struct Setup {

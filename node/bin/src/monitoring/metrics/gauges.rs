@@ -10,7 +10,7 @@ use prometheus_client::metrics::family::Family;
 use prometheus_client::metrics::gauge::{ConstGauge, Gauge};
 use prometheus_client::registry::Registry;
 
-use crate::health;
+use crate::monitoring::health;
 
 /// Free space is rounded down to a multiple of this, so that it does not show single writes.
 const DISK_STEP_BYTES: u64 = 256 * 1024 * 1024;

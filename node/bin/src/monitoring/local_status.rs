@@ -13,7 +13,7 @@ use comity_core::values::code::Code as _;
 use serde::{Deserialize, Serialize};
 
 use crate::config::Config;
-use crate::warnings::with_next_step;
+use crate::monitoring::warnings::with_next_step;
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]

@@ -136,8 +136,13 @@ mod tests {
         let (folder, own, other) = (tempfile::tempdir().unwrap(), authority(), authority());
         let files = files_of(&own, folder.path());
         let swapped = MetricsTls { client_ca: files.key.clone(), ..files.clone() };
-        assert!(crate::metrics::tls::load(&swapped).unwrap_err().to_string().contains("port.key: expected a PEM file"));
-        let address = started(Some(crate::metrics::tls::load(&files).unwrap())).await;
+        assert!(
+            crate::monitoring::metrics::tls::load(&swapped)
+                .unwrap_err()
+                .to_string()
+                .contains("port.key: expected a PEM file")
+        );
+        let address = started(Some(crate::monitoring::metrics::tls::load(&files).unwrap())).await;
         for (issuer, is_answered) in [(Some(&own), true), (Some(&other), false), (None, false)] {
             let mut roots = rustls::RootCertStore::empty();
             roots.add(own.der().clone()).unwrap();
