@@ -7,7 +7,6 @@
 mod backup;
 pub mod config;
 mod console;
-mod destroying;
 mod doctor;
 mod jobs;
 mod keys;

@@ -1,5 +1,7 @@
 //! Removes what is old from the national store, every hour.
 
+pub(crate) mod destroying;
+
 use std::sync::Arc;
 use std::time::Duration;
 

@@ -38,7 +38,8 @@ use crate::monitoring::warnings::{
     STORE_ROLLED_BACK_ADVICE, WarningLog, follow_damage, follow_serving_state, with_next_step,
 };
 use crate::monitoring::{disk_usage, health, notify};
-use crate::{backup, destroying, retention};
+use crate::retention::destroying;
+use crate::{backup, retention};
 
 /// The time limit for recording the last requests for the local status.
 const LAST_COUNTS: Duration = Duration::from_secs(2);
