@@ -25,7 +25,7 @@ use std::path::{Path, PathBuf};
 
 use crate::config::Config;
 use crate::config::config_file::ConfigFile;
-use crate::node_user::NodeUser;
+use crate::host::node_user::NodeUser;
 use error::BackupError;
 
 #[derive(Debug, clap::Args)]

@@ -25,9 +25,9 @@ use comity_identity::with_causes;
 
 use crate::config::Config;
 use crate::config::config_file::ConfigFile;
+use crate::host::node_user::NodeUser;
 use crate::monitoring::local_status::Standing;
 use crate::monitoring::local_status::ask::{AskError, ask};
-use crate::node_user::NodeUser;
 use finding::{Finding, Report, Verdict};
 use installation::{Installation, quoted};
 use revocations::FolderLists;

@@ -8,20 +8,16 @@ mod backup;
 pub mod config;
 mod console;
 mod doctor;
-mod jobs;
+mod host;
 mod keys;
 mod lifecycle;
 mod members;
 pub mod monitoring;
-mod node_user;
-mod packaging;
-mod program;
 mod restore;
 mod retention;
 mod setup;
-mod shell;
 
-use crate::node_user::NodeUser;
+use crate::host::node_user::NodeUser;
 
 use std::ffi::OsString;
 use std::process::ExitCode;
@@ -133,7 +129,7 @@ enum Command {
     #[command(subcommand)]
     Config(ConfigCommand),
     #[command(flatten)]
-    Packaging(packaging::PackagingCommand),
+    Packaging(host::packaging::PackagingCommand),
 }
 
 #[derive(Debug, Subcommand)]
@@ -200,7 +196,7 @@ pub fn main_with(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
         Command::Notify(NotifyCommand::Test { config, to }) => exit_code(notify_test(&config.path, &to)),
         Command::Restore(args) => exit_code(restore::run(*args)),
         Command::Setup(args) => exit_code(setup::run(*args)),
-        Command::Packaging(command) => exit_code(packaging::run(command, command_line())),
+        Command::Packaging(command) => exit_code(host::packaging::run(command, command_line())),
     }
 }
 
@@ -258,7 +254,9 @@ fn check(path: &std::path::Path) -> Result<(), StartError> {
         return Err(config::ConfigError::Value { path: path.to_owned(), key, problem }.into());
     }
     ensure_notifies(path, &config)?;
-    if let Some(Err(problem)) = config.renewal.as_ref().map(|renewal| program::ensure_executable(&renewal.program())) {
+    if let Some(Err(problem)) =
+        config.renewal.as_ref().map(|renewal| host::program::ensure_executable(&renewal.program()))
+    {
         return Err(config::ConfigError::Value { path: path.to_owned(), key: "renewal.command", problem }.into());
     }
     monitoring::metrics::tls::of_config(&config)?;

@@ -22,7 +22,7 @@ use super::manifest::{DUMP, Manifest, STORE_KEY};
 use super::verify::describe;
 use super::{contents, damage, signers, writer};
 use crate::config::{Backup, Config};
-use crate::jobs;
+use crate::host::jobs;
 use crate::keys::signing_key_files;
 use crate::lifecycle::disk_space::free_bytes;
 

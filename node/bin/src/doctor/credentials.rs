@@ -73,7 +73,7 @@ fn settings(installation: &Installation<'_>) -> Vec<Finding> {
         .and_then(|notify| notify.check_program().err())
         .map(|(key, problem)| format!("{key}: {problem}"));
     let renewal =
-        config.renewal.as_ref().and_then(|renewal| crate::program::ensure_executable(&renewal.program()).err());
+        config.renewal.as_ref().and_then(|renewal| crate::host::program::ensure_executable(&renewal.program()).err());
     let renewal = renewal.map(|problem| format!("renewal.command: {problem}"));
     let metrics = crate::monitoring::metrics::tls::of_config(config).err().map(|error| with_causes(&error));
     [notify, renewal, metrics]

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use crate::config::Config;
 use crate::config::config_file::DEFAULT_PATH;
-pub(super) use crate::shell::quoted;
+pub(super) use crate::host::shell::quoted;
 
 #[derive(Debug)]
 pub(super) struct Installation<'a> {

@@ -9,8 +9,8 @@ use comity_identity::with_causes;
 
 use super::finding::Finding;
 use super::installation::{Installation, quoted};
-use crate::jobs::{JOBS, Job, LOST_JOBS_FILE, Unit};
-use crate::node_user::NodeUser;
+use crate::host::jobs::{JOBS, Job, LOST_JOBS_FILE, Unit};
+use crate::host::node_user::NodeUser;
 
 const CHECK: &str = "job";
 const CALL_WITHIN: Duration = Duration::from_secs(10);

@@ -6,7 +6,7 @@ use std::path::Path;
 use comity_identity::revocation::folder;
 
 use crate::config::Config;
-use crate::node_user::NodeUser;
+use crate::host::node_user::NodeUser;
 
 /// For a node that is stopped. It warns unless that has all of the folder's revocations afterwards.
 pub(crate) fn adopt_revocations(keys: &Path, config: &Config) {

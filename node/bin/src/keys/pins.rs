@@ -12,7 +12,7 @@ use tokio_util::sync::CancellationToken;
 
 use crate::config::config_file::ConfigFile;
 use crate::config::{Config, ConfigError};
-use crate::node_user::NodeUser;
+use crate::host::node_user::NodeUser;
 
 const LOOK_EVERY: Duration = Duration::from_secs(2);
 

@@ -16,12 +16,12 @@ use tempfile::TempDir;
 
 use crate::config::config_file::DEFAULT_PATH;
 use crate::config::{Config, ConfigError};
+use crate::host::node_user::NodeUser;
 use crate::keys::sealed_keys::{
     CREDENTIAL_ID, HOST_KEY_RISK, OF_SERVICE, TPM_LIBRARIES, credential_name, has_tpm, name_of,
 };
 use crate::keys::signing_key_files::{plain_file, plain_secrets};
 use crate::monitoring::local_status::Standing;
-use crate::node_user::NodeUser;
 use crate::setup::{SetupError, service};
 
 const UNITS: [&str; 2] = ["comity-node", "comity-backup"];

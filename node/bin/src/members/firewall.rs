@@ -10,10 +10,10 @@ use comity_core::members::roster::MemberStatus;
 
 use crate::config::Config;
 use crate::config::config_file::ConfigFile;
+use crate::host::node_user::NodeUser;
 use crate::lifecycle::materials::Materials;
 use crate::lifecycle::start_error::StartError;
 use crate::members::known_parties::known_partners;
-use crate::node_user::NodeUser;
 use rules::{Network, Partner, Rules};
 
 #[derive(Debug, clap::Args)]

@@ -15,7 +15,7 @@ use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
 use self::message::Message;
-use crate::program::{self, ProgramError};
+use crate::host::program::{self, ProgramError};
 
 pub use self::message::Language;
 pub use self::settings::{Notify, Person};

@@ -15,7 +15,7 @@ use super::unpacked::{self, Unpacked};
 use super::{cards, database, invitation, late_erasures, report};
 use crate::backup::manifest::{ARCHIVES, EQUIVALENCES};
 use crate::config::Config;
-use crate::jobs;
+use crate::host::jobs;
 use crate::lifecycle::materials::server_location;
 use crate::lifecycle::start_error::StartError;
 use crate::setup::{Setup, own_console};

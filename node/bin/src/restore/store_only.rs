@@ -10,10 +10,10 @@ use super::unpacked::Unpacked;
 use super::{database, late_erasures, lost_key, report};
 use crate::backup::signers;
 use crate::config::Config;
+use crate::host::node_user::NodeUser;
 use crate::keys::folder_revocations::adopt_revocations;
 use crate::lifecycle::materials::store_location;
 use crate::monitoring::local_status::ask::{AskError, ask};
-use crate::node_user::NodeUser;
 
 pub(super) fn restore(args: &Args, backup: &BackupFile, mut newer: NewerFiles) -> Result<(), RestoreError> {
     let config = Config::load(&args.config.path, std::env::vars())?;

@@ -6,8 +6,8 @@ use std::os::unix::fs::{DirBuilderExt as _, PermissionsExt as _, chown};
 use std::path::{Path, PathBuf};
 
 use super::error::{SetupError, at};
-use crate::node_user::NodeUser;
-use crate::shell::quoted;
+use crate::host::node_user::NodeUser;
+use crate::host::shell::quoted;
 
 const ETC: &str = "etc/comity";
 const STATE: &str = "var/lib/comity";

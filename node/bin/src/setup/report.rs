@@ -11,8 +11,8 @@ use comity_identity::pki::CONSOLE_AUTHORITY_FILE;
 use super::layout::Layout;
 use super::options::OWN_CONSOLE_CERTIFICATE;
 use crate::config::Config;
+use crate::host::shell::quoted;
 use crate::monitoring::local_status::{LocalStatus, Standing};
-use crate::shell::quoted;
 
 pub(super) fn keys_made(layout: &Layout, row: &RosterMember, keys: &Path, member_file: &Path) {
     let member = row.member;

@@ -6,9 +6,9 @@ use std::path::PathBuf;
 use super::fetch::{Fetcher, RenewalError};
 use crate::config::config_file::ConfigFile;
 use crate::config::{Config, ConfigError};
+use crate::host::node_user::NodeUser;
 use crate::lifecycle::materials::Materials;
 use crate::lifecycle::start_error::StartError;
-use crate::node_user::NodeUser;
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct RenewOptions {

@@ -12,8 +12,8 @@ use comity_identity::{ChainError, Credentials, CredentialsError, PkiError, Refus
 use comity_system::now;
 
 use crate::config::{Renewal, Tls};
+use crate::host::program::{self, Call, ProgramError};
 use crate::keys::certificate_files::Replacement;
-use crate::program::{self, Call, ProgramError};
 
 /// How long to wait for a certificate that is not valid yet, because the PKI's clock is ahead.
 const WAIT_MAX_S: i64 = 300;

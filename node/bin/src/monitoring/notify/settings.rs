@@ -8,7 +8,7 @@ use comity_core::{Role, SpiffeId};
 use serde::Deserialize;
 
 use super::message::{Language, Message};
-use crate::program::{Call, ensure_executable};
+use crate::host::program::{Call, ensure_executable};
 
 /// The maximum number of people to notify.
 const PEOPLE_MAX: usize = 200;
