@@ -13,7 +13,7 @@ use comity_core::{MemberId, RecordId, RecordKind};
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::motion;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

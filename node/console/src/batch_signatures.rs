@@ -9,7 +9,7 @@ use comity_client::signing::ItemSignature;
 use tokio::task::spawn_blocking;
 
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::signatures;
 
 /// `items` are all items, with their texts.

@@ -3,9 +3,9 @@
 use comity_client::answer::DisplayNames;
 use comity_core::{Role, SpiffeId};
 
-use crate::person::Person;
-use crate::request_context::RequestContext;
-use crate::shared::Shared;
+use crate::server::person::Person;
+use crate::server::request_context::RequestContext;
+use crate::server::shared::Shared;
 
 impl Shared {
     /// The names of a person's colleagues, for pages that nobody in particular visits. There are none while their node is down.

@@ -10,7 +10,7 @@ use comity_core::subjects::subject::Subject;
 use futures::future::try_join_all;
 
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 
 /// How many results of a search a form offers.
 pub(crate) const CHOICES_MAX: usize = 20;

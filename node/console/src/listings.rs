@@ -1,7 +1,7 @@
 //! Makes the lists of a page from the values after its `?`.
 
 use crate::parts::{Listing, Table};
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 
 impl RequestContext {
     /// A list that sorts, filters and counts. `table` has all rows.

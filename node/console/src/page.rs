@@ -9,7 +9,7 @@ use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::parts::{Caution, Cell};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 
 /// One page.
 #[derive(Debug)]

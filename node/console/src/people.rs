@@ -9,18 +9,18 @@ use axum::response::{IntoResponse as _, Redirect, Response};
 use comity_client::answer::DisplayNames;
 use comity_core::Role;
 
-use crate::fields::is_own;
 use crate::frame::Frame;
-use crate::guard::CheckedRequest;
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
 use crate::parts::Form;
-use crate::person::Person;
 use crate::problem::Problem;
-use crate::request_context::{REQUEST_ID, TOKEN};
-use crate::secrets::FormOf;
-use crate::shared::Shared;
+use crate::server::fields::is_own;
+use crate::server::guard::CheckedRequest;
+use crate::server::person::Person;
+use crate::server::request_context::{REQUEST_ID, TOKEN};
+use crate::server::secrets::FormOf;
+use crate::server::shared::Shared;
 use crate::texts::texts;
 use crate::tour_bar;
 

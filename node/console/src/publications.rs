@@ -4,7 +4,7 @@ use comity_client::answer::{PublicLeaf, Publication};
 use comity_core::list::EntryId;
 
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::unverified;
 
 /// How many publications about one entry are shown.

@@ -4,7 +4,7 @@ use comity_client::answer::{MemberStatus, NodeStatus, Roster};
 use comity_core::MemberId;
 
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 
 /// All active ones except the person's own, sorted by name.
 pub(crate) async fn others(visit: &RequestContext) -> Result<Vec<MemberId>, Problem> {

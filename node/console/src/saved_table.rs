@@ -3,11 +3,11 @@
 use comity_core::text::csv::{guarded, row};
 
 use crate::escape::marked;
-use crate::fields::address;
 use crate::language::Language;
 use crate::page::{File, PageContent};
 use crate::parts::{Cell, NextPage, Table};
-use crate::request_context::RequestContext;
+use crate::server::fields::address;
+use crate::server::request_context::RequestContext;
 use crate::texts::fill;
 
 /// With these bytes at the beginning, spreadsheets read the file as UTF-8.

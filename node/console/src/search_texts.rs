@@ -6,7 +6,7 @@
 use std::collections::VecDeque;
 use std::sync::{Mutex, PoisonError};
 
-use crate::fields::Fields;
+use crate::server::fields::Fields;
 
 /// The hidden field of such a form. Its value is the name of the field with the text.
 pub(crate) const FIELD: &str = "search_text_in";

@@ -13,7 +13,7 @@ use crate::case::{self, Case, source_record, subject_facts};
 use crate::language::{Language, plain};
 use crate::parts::{Cell, Fact, Run, Tone};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { pub(crate) struct Words {

@@ -9,7 +9,7 @@ use comity_core::signatures::dsse::EnvelopeSignature;
 use crate::page::Done;
 use crate::pages::approvals::cautions::{marking, of_approval_in_full};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

@@ -9,14 +9,14 @@ use comity_core::Role;
 use comity_core::subjects::attack;
 
 use crate::frame::{Frame, TOUR};
-use crate::guard::CheckedRequest;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
 use crate::parts::Form;
 use crate::problem::Problem;
-use crate::request_context::{REQUEST_ID, TOKEN};
-use crate::secrets::FormOf;
-use crate::shared::Shared;
+use crate::server::guard::CheckedRequest;
+use crate::server::request_context::{REQUEST_ID, TOKEN};
+use crate::server::secrets::FormOf;
+use crate::server::shared::Shared;
 use crate::texts::texts;
 use crate::tour_stops::{Arrival, BankResult, Detour, Scene, TourRequest};
 

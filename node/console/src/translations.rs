@@ -7,7 +7,7 @@ use comity_core::records::proposal::{PublicPart, Translation};
 use crate::case::{Case, translation_label};
 use crate::problem::Problem;
 use crate::publications::publications;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 
 /// The translations of a text that an earlier text of the entry had beside another statement.
 pub(crate) async fn outdated<'a>(

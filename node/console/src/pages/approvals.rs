@@ -32,12 +32,12 @@ use comity_core::messages::rpc::Rpc;
 
 use self::status::state;
 use self::words::Words;
-use crate::fields::address;
 use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
 use crate::parts::{Cell, Listing, Table};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::fields::address;
+use crate::server::request_context::RequestContext;
 
 pub(super) const PAGES: &[Page] = &[
     Page {

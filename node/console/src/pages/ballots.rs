@@ -25,7 +25,7 @@ use self::words::Words;
 use crate::page::{Page, PageContent};
 use crate::parts::{Cell, Listing, Search, Table};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 
 pub(super) const PAGES: &[Page] = &[
     Page {

@@ -31,7 +31,7 @@ use crate::motion::kind_of;
 use crate::page::{Page, PageContent};
 use crate::parts::{Actions, Cell, Event, Stages, Table};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 pub(super) const PAGES: &[Page] = &[

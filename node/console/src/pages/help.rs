@@ -8,7 +8,7 @@ use crate::marking::{self, HighestMarking};
 use crate::page::{Page, PageContent};
 use crate::parts::{Cell, Fact};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::texts;
 
 pub(super) const PAGES: &[Page] = &[Page {

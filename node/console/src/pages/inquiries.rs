@@ -12,14 +12,14 @@ use comity_core::records::document::ReadBody;
 use self::words::Words;
 use super::proposals::share;
 use super::record_page::{self, RecordPage, page_of};
-use crate::fields::address;
 use crate::inquiry_facts::inquiry_facts;
 use crate::language::{Language, capitalised};
 use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
 use crate::parts::{Cell, Fact, Table, Tone};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::fields::address;
+use crate::server::request_context::RequestContext;
 use crate::texts::fill;
 
 pub(super) const PAGES: &[Page] = &[

@@ -5,7 +5,7 @@ use jiff::{SignedDuration, Timestamp};
 
 use crate::language::Language;
 use crate::parts::Field;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::texts;
 use crate::time_zone;
 

@@ -25,12 +25,12 @@ pub(super) use self::entry::breadcrumbs;
 use self::entry::{name, status};
 use self::words::Words;
 use crate::entry_search;
-use crate::fields::address;
 use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
 use crate::parts::{Cell, Listing, NextPage, Search, Table};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::fields::address;
+use crate::server::request_context::RequestContext;
 use crate::texts::fill;
 
 /// How many entries are fetched while the list is neither sorted nor filtered. A longer list is shown in parts.

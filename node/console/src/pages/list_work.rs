@@ -6,10 +6,10 @@ use askama::Template;
 use comity_core::Role;
 use comity_core::subjects::subject::SourceRecord;
 
-use crate::fields::address;
 use crate::language::Language;
 use crate::parts::{Cell, Listing};
-use crate::request_context::RequestContext;
+use crate::server::fields::address;
+use crate::server::request_context::RequestContext;
 use crate::texts::texts;
 
 texts! { pub(super) struct Sections {

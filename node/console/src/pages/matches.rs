@@ -15,7 +15,7 @@ use crate::page::{Page, PageContent};
 use crate::pages::list_work::{ListingsPage, MATCHES_PATH, PAIR_PATH, Sections, pair_address};
 use crate::parts::{Cell, Table};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 
 pub(super) const PAGES: &[Page] = &[
     Page {

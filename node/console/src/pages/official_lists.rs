@@ -11,7 +11,7 @@ use crate::page::{Page, PageContent};
 use crate::pages::list_work::{LISTS_PATH, ListingsPage, Sections};
 use crate::parts::{Cell, Table, Tone};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::side_by_side::changes;
 use crate::texts::{fill, texts};
 

@@ -24,8 +24,8 @@ use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
 use crate::parts::{Cell, Listing, Table, Tone};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
 use crate::roster;
+use crate::server::request_context::RequestContext;
 use crate::texts::texts;
 
 pub(super) const PAGES: &[Page] = &[

@@ -17,7 +17,7 @@ use comity_core::records::marking::Handling;
 
 use crate::page::Page;
 use crate::parts::Cell;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::texts;
 
 pub(super) const PAGES: &[Page] = &[

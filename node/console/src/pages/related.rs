@@ -9,7 +9,7 @@ use comity_core::{RecordId, RecordKind};
 use super::record_page::page_of;
 use crate::language::Language;
 use crate::parts::{Cell, Table, Tone};
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::texts;
 
 texts! { pub(super) struct Words {

@@ -15,7 +15,7 @@ use crate::page::{Done, Page, PageContent};
 use crate::pages::list_work::{SCOPE_PATH, Sections, neighbours};
 use crate::parts::{Cell, Choice, Choices, CompleteForm, Confirm, Item, Table};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

@@ -16,13 +16,13 @@ use comity_names::NameSearch;
 use super::list::entry;
 use super::record_page::address_of;
 use crate::entry_search;
-use crate::fields::address;
 use crate::language::{Language, capitalised};
 use crate::marking::HighestMarking;
 use crate::page::{Done, Page, PageContent};
 use crate::parts::{Cell, Search, Table};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::fields::address;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 pub(super) const PAGES: &[Page] = &[Page {

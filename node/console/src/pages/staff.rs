@@ -12,12 +12,12 @@ use comity_core::messages::rpc::Rpc;
 use comity_core::records::clearance::Person;
 
 use self::table::StaffTable;
-use crate::fields::address;
 use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
 use crate::parts::{Cell, Fact, Listing, Table};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::fields::address;
+use crate::server::request_context::RequestContext;
 use crate::texts::texts;
 
 const APPLY: &Rpc = Rpc::named("PolicyService/ApplyPeople");

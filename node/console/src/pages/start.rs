@@ -14,7 +14,7 @@ use crate::node_warning;
 use crate::page::{Page, PageContent};
 use crate::parts::{Cell, Table};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 pub(super) const PAGES: &[Page] = &[Page {

@@ -11,13 +11,13 @@ use comity_core::messages::task::{Incomplete, TaskKind, Tick};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 
-use crate::fields::address;
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
 use crate::parts::{Cell, CompleteForm, Item, NextPage, Table};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::fields::address;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 use crate::time_zone;
 

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 
 use super::sort_key::SortKeys;
 use super::table::{Cell, Table};
-use crate::fields::{Fields, address};
 use crate::language::{Language, plain};
+use crate::server::fields::{Fields, address};
 use crate::texts::{fill, texts};
 
 texts! { pub(crate) struct Words {

@@ -1,8 +1,8 @@
 //! Links to the other pages of a list.
 
 use super::words::PartWords;
-use crate::fields::{Fields, address};
 use crate::language::Language;
+use crate::server::fields::{Fields, address};
 
 /// Links through a list with several pages: `parts/next_page.html`.
 #[derive(Debug)]

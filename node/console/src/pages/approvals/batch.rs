@@ -17,8 +17,8 @@ use crate::page::PageContent;
 use crate::pages::review_reasons;
 use crate::parts::{Cell, Fact, Item, Listing, Table};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
 use crate::reviews::Review;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

@@ -7,8 +7,8 @@ use comity_core::approvals::approval::ApprovalId;
 use super::endings;
 use crate::batch_signatures;
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
 use crate::reviews::Review;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

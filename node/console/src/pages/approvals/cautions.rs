@@ -15,7 +15,7 @@ use crate::marking::HighestMarking;
 use crate::page::PageContent;
 use crate::parts::Caution;
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 
 /// Warnings in words. Those that say the same are under one heading, and no sentence is there twice.
 #[derive(Debug)]

@@ -25,7 +25,7 @@ use crate::language::Language;
 use crate::pages::{partners, staff};
 use crate::parts::{Cell, Change, Fact, Row, Table, Tone, facts_of};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::text_change::TextChange;
 use crate::texts::{fill, texts};
 

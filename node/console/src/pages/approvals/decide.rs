@@ -8,7 +8,7 @@ use comity_core::signatures::dsse::EnvelopeSignature;
 use super::{batch_decision, endings};
 use crate::page::Done;
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
 

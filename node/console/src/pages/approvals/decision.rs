@@ -10,7 +10,7 @@ use super::{consequence, endings};
 use crate::consequences;
 use crate::language::Language;
 use crate::parts::{Choice, CompleteForm, Confirm};
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

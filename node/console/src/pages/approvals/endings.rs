@@ -3,7 +3,7 @@
 use comity_client::answer::Approval;
 
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::texts;
 
 /// The hidden field that says how many ballots the approval was shown to end.

@@ -8,7 +8,7 @@ use comity_core::subjects::subject::Slug;
 
 use crate::parts::Cell;
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

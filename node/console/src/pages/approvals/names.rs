@@ -6,7 +6,7 @@ use comity_core::approvals::approval::ApprovalId;
 use super::measures::MeasureColumns;
 use super::{cautions, item_words, items};
 use crate::parts::{Cell, Table, Tone};
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::texts;
 
 texts! { struct Words {

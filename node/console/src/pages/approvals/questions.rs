@@ -9,7 +9,7 @@ use crate::marking::HighestMarking;
 use crate::pages::related;
 use crate::parts::{Cell, Fact};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

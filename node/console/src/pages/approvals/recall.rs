@@ -9,7 +9,7 @@ use crate::language::Language;
 use crate::pages::record_page::{address_of, name_of};
 use crate::parts::{Cell, Fact};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

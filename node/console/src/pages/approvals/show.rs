@@ -17,7 +17,7 @@ use crate::page::PageContent;
 use crate::pages::{requests, review_reasons};
 use crate::parts::{Cell, Fact, Item, NextPage, Table};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::side_by_side::SideBySide;
 use crate::texts::{fill, texts};
 use crate::translations;

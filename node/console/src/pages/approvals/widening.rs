@@ -16,7 +16,7 @@ use crate::pages::record_page::name_of;
 use crate::parts::{Cell, Change, Listing, Row, Table, Tone};
 use crate::permission::Access;
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { pub(super) struct Words {

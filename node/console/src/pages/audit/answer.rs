@@ -12,13 +12,13 @@ use super::question::{self, Kind, Question};
 use super::readers::Reader;
 use super::rows::{self, Names};
 use super::unverified;
-use crate::fields::address;
 use crate::language::capitalised;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
 use crate::parts::{Cell, Form, Item, Listing, Table};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::fields::address;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 /// The most records whose titles one answer reads.

@@ -13,7 +13,7 @@ use super::proof::{Proof, facts};
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

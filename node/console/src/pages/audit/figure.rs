@@ -3,7 +3,7 @@
 use comity_client::anomalies::Start;
 use comity_client::audit_report::{Figure, Selection};
 
-use crate::fields::{Fields, address};
+use crate::server::fields::{Fields, address};
 
 pub(super) const PATH: &str = "/audit/report/rows";
 

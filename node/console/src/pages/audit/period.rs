@@ -6,9 +6,9 @@ use comity_core::values::quarter::{Quarter, days_of};
 use jiff::civil::Date;
 use jiff::{SignedDuration, Timestamp};
 
-use crate::fields::Fields;
 use crate::language::Language;
 use crate::problem::Problem;
+use crate::server::fields::Fields;
 use crate::texts::{fill, texts};
 use crate::time_zone;
 

@@ -9,12 +9,12 @@ use comity_client::Node;
 use comity_client::log_trust::NotProven;
 
 use super::unverified::not_proven;
-use crate::fields::address;
-use crate::log_readings::{LogReadings, Progress, State};
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::fields::address;
+use crate::server::log_readings::{LogReadings, Progress, State};
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 /// The field with the id of a reading.

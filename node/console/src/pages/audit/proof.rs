@@ -10,7 +10,7 @@ use super::unverified::not_proven;
 use crate::language::Language;
 use crate::parts::{Cell, Fact};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

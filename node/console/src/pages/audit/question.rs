@@ -14,13 +14,13 @@ use comity_core::{MemberId, RecordId, Role, SpiffeId};
 
 use super::period::Period;
 use super::{figure, readers};
-use crate::fields::{Fields, address};
 use crate::language::Language;
 use crate::page::Done;
 use crate::parts::{Choice, Item};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
 use crate::roster;
+use crate::server::fields::{Fields, address};
+use crate::server::request_context::RequestContext;
 use crate::texts::texts;
 use crate::time_zone;
 

@@ -11,10 +11,10 @@ use comity_core::{RecordId, Role, SpiffeId};
 
 use super::question::{Kind, whole_id};
 use super::readers::Reader;
-use crate::fields::address;
 use crate::language::Language;
 use crate::motion::kind_name;
 use crate::parts::{Cell, Table, Tone};
+use crate::server::fields::address;
 use crate::texts::{fill, texts};
 use crate::time_zone;
 

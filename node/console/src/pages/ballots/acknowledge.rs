@@ -8,7 +8,7 @@ use comity_core::messages::reason::Reason;
 use super::read::read;
 use crate::page::Done;
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::texts;
 

@@ -13,7 +13,7 @@ use crate::language::Language;
 use crate::page::Done;
 use crate::parts::{Choice, CompleteForm, Confirm};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
 

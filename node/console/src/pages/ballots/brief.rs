@@ -22,7 +22,7 @@ use crate::page::PageContent;
 use crate::pages::approvals::cautions::cautions;
 use crate::parts::{Cell, Choice, Fact};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::text_change::{self, TextChange};
 use crate::texts::{fill, texts};
 use crate::translations;

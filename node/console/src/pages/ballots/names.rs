@@ -4,7 +4,7 @@ use comity_client::answer::{Ballot, Titles};
 
 use crate::marking::HighestMarking;
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 
 /// Gives each such ballot the title of its proposal, if the reader still holds that. Returns the marking of the
 /// names of all ballots.

@@ -6,7 +6,7 @@ use comity_core::list::{BallotOutcome, Choice};
 
 use crate::language::Language;
 use crate::parts::{Cell, Tone};
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::texts;
 
 texts! { struct Words {

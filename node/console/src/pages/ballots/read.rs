@@ -6,7 +6,7 @@ use comity_client::{Tabled, TabledText};
 use crate::language::Language;
 use crate::motion;
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 
 /// Reads the ballot in the address and checks its text against its id.
 pub(super) async fn read(visit: &RequestContext) -> Result<(Ballot, Tabled), Problem> {

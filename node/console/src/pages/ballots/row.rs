@@ -6,7 +6,7 @@ use super::words::{Words, title};
 use super::{next, position};
 use crate::language::Language;
 use crate::parts::Cell;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::fill;
 
 pub(super) fn columns(language: Language) -> [&'static str; 5] {

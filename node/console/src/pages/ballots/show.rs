@@ -18,7 +18,7 @@ use crate::page::PageContent;
 use crate::pages::approvals::cautions::cautions;
 use crate::parts::{Cell, Change, Event, Fact, Item, Listing, Table, Tone, facts_of};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::side_by_side::SideBySide;
 use crate::text_change::TextChange;
 use crate::texts::{fill, texts};

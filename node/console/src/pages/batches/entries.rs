@@ -19,7 +19,7 @@ use crate::pages::gaps::found as gaps;
 use crate::pages::review_reasons;
 use crate::parts::{Cell, Choice, Confirm, Table, Tone};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::texts;
 
 texts! { struct Words {

@@ -15,7 +15,7 @@ use crate::page::{Done, PageContent};
 use crate::pages::list::attach;
 use crate::parts::{Cell, Confirm, Table, Tone};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::texts;
 
 texts! { struct Words {

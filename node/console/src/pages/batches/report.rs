@@ -15,7 +15,7 @@ use crate::page::{Done, PageContent};
 use crate::pages::approvals::item_words::address_of;
 use crate::parts::{Cell, Table};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

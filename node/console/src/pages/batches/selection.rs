@@ -7,11 +7,11 @@ use comity_client::answer::{Approval, ApprovalFilter, ApprovalState};
 use comity_core::approvals::action::BatchAction;
 use comity_core::approvals::approval::ApprovalKind;
 
-use crate::fields::address;
 use crate::language::Language;
 use crate::parts::{Cell, Confirm, Field, Form, Item, Listing, Table, Tone};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::fields::address;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

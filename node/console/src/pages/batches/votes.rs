@@ -18,7 +18,7 @@ use crate::pages::ballots::open::open_ballots;
 use crate::pages::ballots::{self, position};
 use crate::parts::{Cell, Choice, Confirm, Table};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
 

@@ -11,7 +11,7 @@ use crate::entry_search;
 use crate::pages::proposals::show::{Guess, GuessedEntry};
 use crate::parts::{Cell, Change};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::text_change::TextChange;
 use crate::texts::{fill, texts};
 

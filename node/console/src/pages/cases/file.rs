@@ -15,7 +15,7 @@ use futures::try_join;
 use crate::marking::HighestMarking;
 use crate::pages::related::{about, of_case};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 
 /// INVARIANT: only the record in `opened` is opened here, and the page shows it. Of the others, only titles are read.
 #[derive(Default)]

@@ -14,7 +14,7 @@ use crate::pages::tasks::sentence::{self, Sentence};
 use crate::pages::tasks::{self, deadline};
 use crate::parts::Cell;
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { pub(super) struct Words {

@@ -8,7 +8,7 @@ use super::file::CaseFile;
 use crate::language::Language;
 use crate::parts::Progress::{Ahead, Current, Done, Stopped};
 use crate::parts::{Stage, Stages};
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

@@ -5,7 +5,7 @@ use crate::motion::kind_of;
 use crate::pages::ballots::{next, position};
 use crate::pages::{related, requests};
 use crate::parts::{Cell, Table, Tone};
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::texts;
 
 texts! { struct Words {

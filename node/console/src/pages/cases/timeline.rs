@@ -19,7 +19,7 @@ use crate::ballot_outcome;
 use crate::language::Language;
 use crate::parts::{Cell, Event, Tone};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

@@ -12,7 +12,7 @@ use crate::entry_search;
 use crate::parts::{Cell, Fact};
 use crate::problem::Problem;
 use crate::publications::publications;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::texts;
 
 texts! { struct Words {

@@ -13,7 +13,7 @@ use crate::pages::record_page::{self, RecordPage};
 use crate::pages::tasks::sentence::dossier_change;
 use crate::parts::{Cell, Table, Tone};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { pub(super) struct Words {

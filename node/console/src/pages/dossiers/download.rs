@@ -17,7 +17,7 @@ use crate::pages::approvals;
 use crate::pages::record_page::RecordPage;
 use crate::parts::{Cell, CompleteForm, Confirm, Table};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { pub(super) struct Words {

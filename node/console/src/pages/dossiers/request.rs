@@ -15,7 +15,7 @@ use crate::pages::record_page::{self, RecordPage};
 use crate::pages::{approvals, list};
 use crate::parts::{Choice, CompleteForm, Confirm, Item};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
 

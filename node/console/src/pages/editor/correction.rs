@@ -8,7 +8,7 @@ use crate::language::Language;
 use crate::page::Done;
 use crate::parts::{Confirm, Preferred};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
 

@@ -2,7 +2,7 @@
 
 use crate::language::Language;
 use crate::parts::{Choice, Item, Section};
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 
 /// Fields below one heading.
 pub(crate) struct Group {

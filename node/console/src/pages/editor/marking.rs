@@ -7,13 +7,13 @@ use comity_core::{MemberId, RecordKind};
 use super::input::{Group, Input};
 use super::reader::Reader;
 use super::task_list::is_editable;
-use crate::fields::address;
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::parts::{Cell, Choice, Item};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
 use crate::roster;
+use crate::server::fields::address;
+use crate::server::request_context::RequestContext;
 use crate::texts::texts;
 
 texts! { pub(crate) struct Words {

@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 
 use super::input::{Group, Input};
-use crate::fields::Fields;
+use crate::server::fields::Fields;
 
 /// The hidden fields with the digests, as `name:digest`.
 pub(super) const SEEN: &str = "seen";

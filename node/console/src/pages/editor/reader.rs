@@ -3,10 +3,10 @@
 use comity_core::subjects::subject::Slug;
 
 use super::lines::{self, Line};
-use crate::fields::Fields;
 use crate::language::Language;
 use crate::problem::{FormError, Problem, invalid_field};
-use crate::request_context::is_within;
+use crate::server::fields::Fields;
+use crate::server::request_context::is_within;
 use crate::texts::texts;
 
 texts! { struct Words {

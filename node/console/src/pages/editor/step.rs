@@ -14,7 +14,7 @@ use super::merge::SEEN;
 use super::reader::{REMOVE, Reader};
 use crate::language::Language;
 use crate::parts::{Cell, Choice, Tone};
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

@@ -10,14 +10,14 @@ use super::reader::Reader;
 use super::step::{Context, Draft, Step};
 use super::task_list::{is_editable, share_warning};
 use super::{correction, marking};
-use crate::fields::{address, is_own};
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::parts::{Confirm, Form, Item, Section, field_id};
 use crate::problem::{Problem, invalid_field};
-use crate::request_context::{RequestContext, is_within};
 use crate::roster;
+use crate::server::fields::{address, is_own};
+use crate::server::request_context::{RequestContext, is_within};
 use crate::texts::{fill, texts};
 
 texts! { pub(crate) struct Words {

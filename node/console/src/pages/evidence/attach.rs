@@ -16,7 +16,7 @@ use crate::pages::editor::{correction, step_page};
 use crate::pages::record_page::own_evidence;
 use crate::parts::{Cell, Choice, CompleteForm, Confirm, Item, Search};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { pub(super) struct Words {

@@ -14,7 +14,7 @@ use crate::pages::proposals::record::record_of;
 use crate::pages::record_page::{RecordPage, page_of};
 use crate::parts::{Cell, Confirm, Fact, Field, Form, Tone};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::texts;
 
 texts! { struct Words {

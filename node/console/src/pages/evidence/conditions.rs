@@ -9,7 +9,7 @@ use crate::page::{Done, PageContent};
 use crate::pages::record_page::{RecordPage, own_evidence};
 use crate::parts::{Cell, CompleteForm, Confirm};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

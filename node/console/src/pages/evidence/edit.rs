@@ -5,7 +5,7 @@ use crate::pages::editor::step_page::StepPage;
 use crate::pages::editor::task_list;
 use crate::pages::record_page::own_evidence;
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 
 pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (record, evidence) = own_evidence(visit).await?;

@@ -13,7 +13,7 @@ use crate::page::{Done, PageContent};
 use crate::pages::editor::marking;
 use crate::parts::{Choice, Choices, Confirm, Field, Form, Item, Section};
 use crate::problem::{Problem, invalid_field};
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { pub(super) struct Words {

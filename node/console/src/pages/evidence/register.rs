@@ -13,7 +13,7 @@ use crate::pages::editor::task_list::is_editable;
 use crate::pages::related;
 use crate::parts::{Listing, Search};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

@@ -11,7 +11,7 @@ use crate::marking::HighestMarking;
 use crate::pages::record_page::{address_of, name_of};
 use crate::parts::Cell;
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::texts;
 
 texts! { struct Words {

@@ -8,10 +8,10 @@ use comity_core::official::gaps::GapKind;
 use super::batch::Batch;
 use super::found::{GAP, KIND, LIKE};
 use super::{describe, measures};
-use crate::fields::address;
 use crate::language::Language;
 use crate::pages::list_work::{GAPS_PATH, PAIR_PATH, pair_address};
 use crate::parts::{Cell, Search};
+use crate::server::fields::address;
 use crate::texts::texts;
 
 texts! { struct Words {

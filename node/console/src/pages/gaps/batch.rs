@@ -6,7 +6,7 @@ use comity_client::answer::{Gap, GapFilter};
 use super::found;
 use crate::language::Language;
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::texts;
 
 texts! { pub(super) struct Words {

@@ -19,7 +19,7 @@ use crate::pages::batches::selection::{Check, Choose, IDS, Selection};
 use crate::pages::list_work::{GAPS_PATH, gaps_link};
 use crate::parts::Confirm;
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::fill;
 
 pub(super) const fn page(batch: Batch, call: &'static Rpc) -> Page {

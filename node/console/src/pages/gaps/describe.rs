@@ -11,7 +11,7 @@ use crate::gist::Excerpt;
 use crate::language::Language;
 use crate::pages::list_work::gap_address;
 use crate::parts::{Cell, Table, Tone};
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { pub(super) struct Words {

@@ -9,7 +9,6 @@ use comity_core::values::edtf::PartialDate;
 
 use super::batch::Batch;
 use super::found::{self, PROGRAMME};
-use crate::fields::address;
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
@@ -18,7 +17,8 @@ use crate::pages::list::attach;
 use crate::pages::list_work::{gap_address, gaps_link};
 use crate::parts::{Cell, Choice, Item, Table};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::fields::address;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

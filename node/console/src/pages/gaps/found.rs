@@ -8,7 +8,7 @@ use comity_core::list::EntryId;
 use futures::try_join;
 
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 
 /// The names after `?` that select gaps by their kind, by their id and by a programme.
 pub(in crate::pages) const KIND: &str = "kind";

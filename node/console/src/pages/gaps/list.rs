@@ -14,7 +14,7 @@ use crate::page::PageContent;
 use crate::pages::list_work::{GAPS_PATH, Sections, neighbours};
 use crate::parts::{Cell, Listing, Search};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::texts;
 
 texts! { struct Words {

@@ -10,7 +10,7 @@ use crate::page::PageContent;
 use crate::pages::list_work::{ListingsPage, gap_address, gaps_link};
 use crate::parts::{Cell, Table, Tone};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

@@ -13,7 +13,7 @@ use crate::pages::list_work::{gap_address, gaps_link};
 use crate::pages::proposals::official;
 use crate::parts::{Cell, CompleteForm, Confirm, Fact, Item};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::side_by_side::designation_facts;
 use crate::texts::{fill, texts};
 

@@ -17,7 +17,7 @@ use crate::pages::proposals::share;
 use crate::pages::{record_actions, related};
 use crate::parts::{Actions, Cell, CompleteForm, Fact, Item, Table, Tone};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

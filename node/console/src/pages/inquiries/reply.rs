@@ -9,7 +9,7 @@ use crate::pages::editor::marking;
 use crate::pages::record_page::{self, RecordPage};
 use crate::parts::{Choice, CompleteForm, Confirm, Item};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
 

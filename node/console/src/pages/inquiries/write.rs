@@ -17,7 +17,7 @@ use crate::pages::proposals::share;
 use crate::pages::record_page::for_operator;
 use crate::parts::Choice;
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::texts;
 use crate::{inquiry_facts, roster, time_zone};
 

@@ -12,7 +12,7 @@ use crate::marking::HighestMarking;
 use crate::page::PageContent;
 use crate::parts::NextPage;
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { pub(super) struct Words {

@@ -10,7 +10,7 @@ use crate::page::{Done, PageContent};
 use crate::pages::approvals::cautions::ballot_in_the_way;
 use crate::parts::{Choice, CompleteForm, Confirm, FormPage};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
 

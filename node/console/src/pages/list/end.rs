@@ -14,7 +14,7 @@ use crate::page::{Done, PageContent};
 use crate::pages::tasks::tick;
 use crate::parts::{Cell, Choice, CompleteForm, Confirm, Item};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
 

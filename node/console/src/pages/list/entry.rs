@@ -8,7 +8,7 @@ use super::words;
 use crate::language::Language;
 use crate::parts::{Cell, Tone};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::texts;
 
 texts! { struct Words {

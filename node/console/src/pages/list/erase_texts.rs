@@ -13,7 +13,7 @@ use crate::page::{Done, PageContent};
 use crate::parts::{Choice, CompleteForm, Confirm, FormPage};
 use crate::problem::Problem;
 use crate::publications::publications;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

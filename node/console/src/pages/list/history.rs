@@ -7,7 +7,7 @@ use crate::language::Language;
 use crate::parts::{Cell, Change, Table};
 use crate::problem::Problem;
 use crate::publications::publications;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::text_change::TextChange;
 use crate::texts::{fill, texts};
 

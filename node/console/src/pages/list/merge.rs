@@ -14,7 +14,7 @@ use crate::pages::approvals::cautions::ballot_in_the_way;
 use crate::pages::list_work::pair_address;
 use crate::parts::{Cell, Choice, CompleteForm, Confirm, Item, Search};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::side_by_side::SideBySide;
 use crate::texts::{fill, texts};
 

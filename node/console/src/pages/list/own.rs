@@ -10,7 +10,7 @@ use crate::pages::editor::marking;
 use crate::pages::review_reasons;
 use crate::parts::{CompleteForm, Confirm, FormPage};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
 

@@ -16,7 +16,7 @@ use crate::pages::case_part::CasePart;
 use crate::pages::related::add_evidence;
 use crate::parts::{Cell, Change, Fact, Listing};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::texts;
 use crate::translations;
 

@@ -9,7 +9,7 @@ use comity_design::{Branch, Picture};
 use crate::case::dated;
 use crate::links::end_cell;
 use crate::parts::{Cell, Field, Listing, Table};
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { pub(super) struct Words {

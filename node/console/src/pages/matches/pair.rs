@@ -10,14 +10,14 @@ use comity_core::subjects::subject::SourceRecord;
 
 use super::words::{Words as Labels, decided, support};
 use crate::case::source_record;
-use crate::fields::address;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::pages::gaps::found::{self, GAP, KIND};
 use crate::pages::list_work::{ListingsPage, MATCHES_PATH, PAIR_PATH, Sections, pair_address};
 use crate::parts::{Cell, Choice, Fact, Form, Item};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::fields::address;
+use crate::server::request_context::RequestContext;
 use crate::side_by_side::SideBySide;
 use crate::texts::{fill, texts};
 

@@ -4,7 +4,7 @@ use comity_client::answer::{CandidateSupport, MatchDecision};
 
 use crate::language::Language;
 use crate::parts::{Cell, Tone};
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::texts;
 
 texts! { pub(super) struct Words {

@@ -8,7 +8,7 @@ use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::parts::{Cell, Listing, Table};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

@@ -5,7 +5,7 @@ use super::form;
 use super::policy::{PartnerPolicy, ensure_officer};
 use crate::page::{Done, PageContent};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

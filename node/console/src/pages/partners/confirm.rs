@@ -11,7 +11,7 @@ use crate::node_warning;
 use crate::page::{Done, PageContent};
 use crate::parts::{Cell, CompleteForm, Confirm, Item};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::texts;
 
 pub(in crate::pages) const PATH: &str = "/confirm-policies";

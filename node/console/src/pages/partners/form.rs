@@ -4,12 +4,12 @@ use askama::Template;
 use comity_core::{Tier, Timestamp};
 use jiff::civil::Time;
 
-use crate::fields::{Fields, address};
 use crate::language::Language;
 use crate::parts::{Choice, Choices, Field, Form};
 use crate::permission::{Access, Records};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::fields::{Fields, address};
+use crate::server::request_context::RequestContext;
 use crate::texts::texts;
 use crate::time_zone;
 

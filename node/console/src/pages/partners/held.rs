@@ -5,14 +5,14 @@ use comity_core::sharing::holder::HolderState;
 use comity_core::{MemberId, Role};
 
 use super::describe::{record, sees};
-use crate::fields::address;
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
 use crate::pages::record_page::{RecordPage, address_of, name_of};
 use crate::parts::{Cell, Fact, Listing, Table, Tone};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::fields::address;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { pub(super) struct Words {

@@ -7,8 +7,8 @@ use crate::language::Language;
 use crate::parts::{Cell, Tone};
 use crate::permission::Access;
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
 use crate::roster;
+use crate::server::request_context::RequestContext;
 use crate::texts::texts;
 
 texts! { struct Words {

@@ -13,7 +13,7 @@ use crate::pages::approvals::cautions;
 use crate::parts::{Cell, CompleteForm, Confirm, Fact, Item, Listing, Table};
 use crate::permission::Access;
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
 

@@ -10,8 +10,8 @@ use super::policy::PartnerPolicy;
 use crate::page::PageContent;
 use crate::parts::{Fact, Listing};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
 use crate::roster;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

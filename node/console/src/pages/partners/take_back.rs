@@ -12,7 +12,7 @@ use crate::page::{Done, PageContent};
 use crate::pages::record_page::{self, RecordPage, name_of};
 use crate::parts::{Choice, CompleteForm, Confirm};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
 

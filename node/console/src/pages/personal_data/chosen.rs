@@ -11,7 +11,7 @@ use crate::pages::record_actions::erase::{next_step, remaining};
 use crate::pages::record_page::{self, RecordPage, address_of};
 use crate::parts::{Cell, Choice, CompleteForm, Confirm, Fact, Item};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 use crate::{erasure_residue, signatures};
 

@@ -12,12 +12,12 @@ use futures::future::try_join_all;
 use super::delivery;
 use super::record::record_of;
 use super::share::chosen_parties;
-use crate::fields::address;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::parts::{Cell, Choice, CompleteForm, Confirm, Item};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::fields::address;
+use crate::server::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
 

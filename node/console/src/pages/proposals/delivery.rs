@@ -8,7 +8,7 @@ use crate::language::capitalised;
 use crate::pages::asked::Asked;
 use crate::parts::{Cell, Tone};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

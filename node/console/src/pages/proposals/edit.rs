@@ -21,7 +21,7 @@ use crate::pages::editor::step_page::{StepForm, StepPage, created};
 use crate::pages::editor::{marking, task_list};
 use crate::parts::Cell;
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

@@ -6,13 +6,13 @@ use comity_core::{RecordKind, Role};
 
 use super::record::names;
 use super::status::status_cell;
-use crate::fields::address;
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
 use crate::parts::{Cell, Listing, Search, Table};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::fields::address;
+use crate::server::request_context::RequestContext;
 use crate::texts::texts;
 
 texts! { struct Words {

@@ -8,12 +8,12 @@ use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::SourceRecord;
 use futures::future::try_join_all;
 
-use crate::fields::address;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
 use crate::parts::{Cell, NextPage, Search, Table, Tone};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::fields::address;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

@@ -16,8 +16,8 @@ use crate::pages::editor::marking;
 use crate::pages::editor::step::Draft as _;
 use crate::parts::{Cell, Table, Tone};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
 use crate::roster;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 use crate::translations;
 

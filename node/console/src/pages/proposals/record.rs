@@ -11,7 +11,7 @@ use crate::no_access;
 use crate::pages::partners::held;
 use crate::parts::{Cell, Fact, Tone};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 /// The record in the address.

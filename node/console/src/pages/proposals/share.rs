@@ -19,7 +19,7 @@ use crate::pages::editor::marking;
 use crate::pages::last_day;
 use crate::parts::{Cell, Choice, CompleteForm, Confirm, Item};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 use crate::{roster, signatures};
 

@@ -20,7 +20,7 @@ use crate::pages::partners::held;
 use crate::pages::record_actions;
 use crate::parts::{Cell, Change, Fact, Item};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 use crate::translations;
 

@@ -17,7 +17,7 @@ use crate::page::{Done, PageContent};
 use crate::pages::approvals::cautions::{ballot_in_the_way, cautions};
 use crate::parts::{Cell, Change, Choice, CompleteForm, Confirm, Item, Search};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::signatures;
 use crate::text_change::TextChange;
 use crate::texts::{fill, texts};

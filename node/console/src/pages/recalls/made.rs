@@ -9,7 +9,7 @@ use crate::page::PageContent;
 use crate::pages::record_page::{self, RecordPage, address_of};
 use crate::parts::{Cell, Fact, Table, Tone};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

@@ -11,7 +11,7 @@ use crate::pages::record_page::{self, RecordPage};
 use crate::pages::tasks::tick;
 use crate::parts::{Cell, CompleteForm, Confirm, Fact, Tone};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
 

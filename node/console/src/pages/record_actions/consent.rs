@@ -11,7 +11,7 @@ use crate::pages::proposals::record::terms;
 use crate::pages::record_page::{self, RecordPage};
 use crate::parts::{CompleteForm, Confirm};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
 

@@ -13,7 +13,7 @@ use crate::page::{Done, PageContent};
 use crate::pages::record_page::{self, RecordPage, address_of, for_operator};
 use crate::parts::{Cell, Choice, CompleteForm, Confirm, Fact};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 use crate::{erasure_residue, signatures};
 

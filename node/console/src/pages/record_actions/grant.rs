@@ -7,7 +7,7 @@ use super::release::{terms_page, typed_terms};
 use crate::page::{Done, PageContent};
 use crate::pages::record_page::{for_operator, page_of};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::texts;
 

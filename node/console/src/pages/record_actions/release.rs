@@ -10,7 +10,7 @@ use crate::pages::last_day;
 use crate::pages::record_page::{self, RecordPage, for_operator};
 use crate::parts::{Choice, CompleteForm, Confirm, Item};
 use crate::problem::{Problem, invalid_field};
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 use crate::{roster, signatures};
 

@@ -9,7 +9,7 @@ use crate::pages::recalls::received;
 use crate::pages::record_page::{self, RecordPage, address_of, name_of};
 use crate::parts::{CompleteForm, Confirm};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
 

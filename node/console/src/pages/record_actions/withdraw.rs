@@ -7,7 +7,7 @@ use crate::page::{Done, PageContent};
 use crate::pages::record_page::{RecordPage, page_of, with_grants};
 use crate::parts::{Cell, CompleteForm, Confirm};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
 

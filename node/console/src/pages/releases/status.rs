@@ -14,7 +14,7 @@ use crate::language::Language;
 use crate::pages::record_page;
 use crate::parts::{Cell, Tone};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::texts;
 
 /// How many pending approvals are searched.

@@ -8,7 +8,7 @@ use crate::page::{Done, PageContent};
 use crate::pages::list::breadcrumbs;
 use crate::parts::{CompleteForm, Confirm, FormPage};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
 

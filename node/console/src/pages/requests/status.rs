@@ -12,7 +12,7 @@ use super::words::Words;
 use crate::language::Language;
 use crate::parts::{Cell, Tone};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 
 /// Why the other state does not see a request, or its refusal, that two people decided to send.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

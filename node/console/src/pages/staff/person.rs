@@ -5,12 +5,12 @@ use comity_core::{Role, SpiffeId};
 
 use super::clearance;
 use super::table::StaffTable;
-use crate::fields::address;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::parts::{Choice, FormPage, Item};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::fields::address;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 /// The hidden field with the name of the person who is changed. Empty for a new one.

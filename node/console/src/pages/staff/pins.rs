@@ -12,7 +12,7 @@ use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::parts::{Cell, Change, CompleteForm, Confirm, Fact, Item, Row, Table};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 pub(super) const PATH: &str = "/staff/keys";

@@ -7,7 +7,7 @@ use comity_core::records::clearance::People;
 use crate::page::Done;
 use crate::parts::{CompleteForm, Confirm, Item};
 use crate::problem::{Problem, invalid_field};
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::texts;
 

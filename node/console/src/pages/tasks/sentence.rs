@@ -17,7 +17,7 @@ use crate::motion;
 use crate::pages::gaps::found::KIND;
 use crate::pages::list_work::{GAPS_PATH, LISTS_PATH, gap_address, pair_address};
 use crate::pages::{inquiries, list, record_page, requests};
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::fill;
 
 #[derive(Default)]

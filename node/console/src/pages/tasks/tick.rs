@@ -3,12 +3,12 @@
 use comity_client::answer::{Task, TaskFilter, Tasks};
 use comity_core::messages::task::Tick;
 
-use crate::fields::address;
 use crate::language::Language;
 use crate::page::Done;
 use crate::parts::{Cell, Choice, CompleteForm, Confirm, Form};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::fields::address;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

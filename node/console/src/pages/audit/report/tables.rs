@@ -7,10 +7,10 @@ use comity_core::members::pins::{PINS, PinEvent};
 use comity_core::records::clearance::changes::ClearanceEvent;
 use comity_core::{Role, SpiffeId, Timestamp};
 
-use crate::fields::address;
 use crate::pages::audit::{figure, rows};
 use crate::parts::{Cell, Table};
-use crate::request_context::RequestContext;
+use crate::server::fields::address;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 use crate::time_zone;
 

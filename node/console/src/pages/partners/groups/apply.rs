@@ -15,7 +15,7 @@ use crate::pages::partners::{form, preview};
 use crate::parts::{Cell, Fact, Table};
 use crate::permission::Access;
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
 

@@ -10,7 +10,7 @@ use crate::page::{Done, PageContent};
 use crate::pages::partners::policy::{InForce, ensure_officer};
 use crate::parts::{Choice, CompleteForm, Confirm, Item};
 use crate::problem::{Problem, invalid_field};
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::signatures;
 use crate::texts::{fill, texts};
 

@@ -9,7 +9,7 @@ use crate::page::{Done, PageContent};
 use crate::pages::partners::policy::ensure_officer;
 use crate::parts::{CompleteForm, Confirm, FormPage};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

@@ -7,7 +7,7 @@ use comity_core::members::party_group::{GroupName, PartyGroup};
 use crate::language::Language;
 use crate::pages::partners::policy::{InForce, partners_breadcrumb};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::texts;
 
 texts! { struct Words {

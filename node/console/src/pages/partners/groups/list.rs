@@ -12,7 +12,7 @@ use crate::page::PageContent;
 use crate::pages::partners::policy::partners_breadcrumb;
 use crate::parts::{Cell, Listing, Table, Tone};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::texts;
 
 texts! { struct Words {

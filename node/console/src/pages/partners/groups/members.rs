@@ -13,8 +13,8 @@ use crate::page::{Done, PageContent};
 use crate::pages::partners::policy::ensure_officer;
 use crate::parts::{Choice, CompleteForm, Confirm, FormPage, Item};
 use crate::problem::{FormError, Problem, invalid_field};
-use crate::request_context::RequestContext;
 use crate::roster;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

@@ -124,8 +124,8 @@ fn is_bare(text: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::fields::Fields;
     use crate::language::Language;
+    use crate::server::fields::Fields;
 
     #[test]
     fn only_a_number_by_itself_is_bare() {

@@ -16,7 +16,7 @@ use crate::pages::editor::step::Context;
 use crate::pages::editor::{marking, occurrence};
 use crate::parts::{Cell, Choice};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

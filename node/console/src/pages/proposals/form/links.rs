@@ -13,7 +13,7 @@ use crate::pages::editor::step::Context;
 use crate::pages::editor::step_page::THEN;
 use crate::parts::{Cell, Choice, field_id};
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

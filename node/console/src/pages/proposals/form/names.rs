@@ -167,7 +167,7 @@ fn read_others(reader: &mut Reader, names: &mut Vec<Name>) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::fields::Fields;
+    use crate::server::fields::Fields;
 
     #[test]
     fn each_field_gives_its_sort_of_name_and_a_moved_name_keeps_its_place_and_language() {

@@ -4,8 +4,8 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use crate::marking::HighestMarking;
-use crate::moment::Moment;
-use crate::secrets::Secrets;
+use crate::server::moment::Moment;
+use crate::server::secrets::Secrets;
 use crate::tour_stops::Arrival;
 
 /// How long a link for one use is valid.

@@ -14,13 +14,13 @@ use axum::response::{IntoResponse as _, Response};
 use comity_core::Role;
 use futures::TryStreamExt as _;
 
-use crate::admission::{Admission, Admitted, NotAdmitted};
-use crate::fields::{Fields, is_own};
 use crate::language::Language;
-use crate::moment::Moment;
-use crate::notices::Notice;
-use crate::shared::Shared;
-use crate::sign_in::Session;
+use crate::server::admission::{Admission, Admitted, NotAdmitted};
+use crate::server::fields::{Fields, is_own};
+use crate::server::moment::Moment;
+use crate::server::notices::Notice;
+use crate::server::shared::Shared;
+use crate::server::sign_in::Session;
 
 /// The largest accepted form. A proposal with its text has 512 KiB, and encoding makes it larger.
 const FORM_MAX_BYTES: usize = 4 * 1024 * 1024;

@@ -10,17 +10,17 @@ use axum::routing::{any, get, post};
 use axum::{Router, http::StatusCode};
 use comity_core::Role;
 
-use crate::answer::{answer, missing};
-use crate::cookies::{COOKIE, with_cookie, with_language};
-use crate::fields::is_own;
 use crate::frame::{Frame, SIGN_OUT, TOUR};
-use crate::guard::{CheckedRequest, ROLE};
 use crate::language::Language;
-use crate::notices::Notice;
 use crate::problem::Problem;
-use crate::request_context::{REQUEST_ID, TOKEN};
-use crate::secrets::FormOf;
-use crate::shared::Shared;
+use crate::server::answer::{answer, missing};
+use crate::server::cookies::{COOKIE, with_cookie, with_language};
+use crate::server::fields::is_own;
+use crate::server::guard::{CheckedRequest, ROLE};
+use crate::server::notices::Notice;
+use crate::server::request_context::{REQUEST_ID, TOKEN};
+use crate::server::secrets::FormOf;
+use crate::server::shared::Shared;
 use crate::tour_stops::Tour;
 use crate::{branding, pages, people, tour};
 
@@ -66,7 +66,7 @@ async fn emblem(State(shared): State<Arc<Shared>>) -> Response {
 }
 
 async fn script() -> impl axum::response::IntoResponse {
-    ([(header::CONTENT_TYPE, "text/javascript; charset=utf-8")], include_str!("../assets/evidence.js"))
+    ([(header::CONTENT_TYPE, "text/javascript; charset=utf-8")], include_str!("../../assets/evidence.js"))
 }
 
 pub(crate) async fn write_link(shared: Arc<Shared>) -> std::io::Result<()> {

@@ -3,9 +3,9 @@
 use axum::http::header::{self, HeaderValue};
 use axum::response::Response;
 
-use crate::guard::LANGUAGE;
 use crate::language::Language;
-use crate::shared::Shared;
+use crate::server::guard::LANGUAGE;
+use crate::server::shared::Shared;
 
 /// How long a browser remembers the language, in seconds.
 const LANGUAGE_S: u32 = 365 * 86_400;

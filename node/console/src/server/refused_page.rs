@@ -3,7 +3,7 @@
 use comity_client::answer::PageRefusal;
 
 use crate::problem::Problem;
-use crate::request_context::RequestContext;
+use crate::server::request_context::RequestContext;
 
 /// `page` is the pattern of the address.
 pub(crate) async fn record(visit: &RequestContext, page: &str, problem: &Problem) {

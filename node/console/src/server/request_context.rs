@@ -8,15 +8,15 @@ use comity_client::Node;
 use comity_client::answer::DisplayNames;
 use comity_core::approvals::approval::ApprovalId;
 
-use crate::fields::Fields;
 use crate::language::Language;
 use crate::parts::{Choice, Choices, Field, Form, NextPage, Search};
-use crate::person::Person;
 use crate::problem::Problem;
 use crate::reviews::Review;
-use crate::secrets::FormOf;
-use crate::shared::Shared;
-use crate::sign_in::Session;
+use crate::server::fields::Fields;
+use crate::server::person::Person;
+use crate::server::secrets::FormOf;
+use crate::server::shared::Shared;
+use crate::server::sign_in::Session;
 
 /// The field with the token of a form.
 pub(crate) const TOKEN: &str = "form_token";

@@ -5,9 +5,9 @@ use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{Html, IntoResponse as _, Response};
 use comity_core::values::canonical::Hex32;
 
-use crate::admission::NotAdmitted;
-use crate::fields::{Fields, address};
 use crate::language::Language;
+use crate::server::admission::NotAdmitted;
+use crate::server::fields::{Fields, address};
 use crate::texts::texts;
 
 texts! { pub(crate) struct Words {

@@ -7,7 +7,7 @@ use comity_client::{Context, Node};
 use comity_core::Role;
 use comity_core::values::canonical::Hex32;
 
-use crate::person::Person;
+use crate::server::person::Person;
 
 /// The node adds one to the extensions of each request. Nothing that a browser sends can make one.
 #[derive(Debug, Clone)]

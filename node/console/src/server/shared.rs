@@ -9,14 +9,14 @@ use comity_design::Emblem;
 use tokio::sync::mpsc;
 
 use crate::branding::Branding;
-use crate::link_file::{Link, LinkFile};
-use crate::log_readings::LogReadings;
-use crate::moment::Moment;
-use crate::person::{Connections, Person};
 use crate::reviews::Reviews;
 use crate::search_texts::SearchTexts;
-use crate::secrets::Secrets;
-use crate::sign_in::SignIn;
+use crate::server::link_file::{Link, LinkFile};
+use crate::server::log_readings::LogReadings;
+use crate::server::moment::Moment;
+use crate::server::person::{Connections, Person};
+use crate::server::secrets::Secrets;
+use crate::server::sign_in::SignIn;
 use crate::tour_stops::Tour;
 
 /// The names of this machine that no other machine can take. Behind `ssh -L`, the browser uses another port than the console.

@@ -9,12 +9,12 @@ use comity_design::Emblem;
 use tokio::net::TcpListener;
 use tokio::sync::mpsc;
 
-use crate::link_file::Link;
-use crate::own_user::OwnUserListener;
-use crate::person::Person;
-use crate::shared::{Mode, Shared};
+use crate::server::link_file::Link;
+use crate::server::own_user::OwnUserListener;
+use crate::server::person::Person;
+use crate::server::shared::{Mode, Shared};
+use crate::server::{guard, routes};
 use crate::tour_stops::Tour;
-use crate::{guard, routes};
 
 /// Pages on this machine's loopback address.
 pub struct Console {

@@ -10,18 +10,19 @@ use axum::response::{IntoResponse as _, Redirect, Response};
 use comity_client::Node;
 use comity_client::answer::DisplayNames;
 
-use crate::cookies::with_language;
-use crate::fields::{Fields, address};
 use crate::frame::Frame;
-use crate::guard::CheckedRequest;
 use crate::language::Language;
 use crate::page::{File, Page, PageContent};
-use crate::person::Person;
 use crate::problem::Problem;
-use crate::request_context::{REQUEST_ID, RequestContext};
-use crate::shared::Shared;
-use crate::sign_in::Session;
-use crate::{refused_page, search_texts};
+use crate::search_texts;
+use crate::server::cookies::with_language;
+use crate::server::fields::{Fields, address};
+use crate::server::guard::CheckedRequest;
+use crate::server::person::Person;
+use crate::server::refused_page;
+use crate::server::request_context::{REQUEST_ID, RequestContext};
+use crate::server::shared::Shared;
+use crate::server::sign_in::Session;
 
 /// The field with which a form is sent only to be shown again in another language.
 const SWITCH_LANGUAGE: &str = "switch_language";

@@ -3,8 +3,8 @@ use comity_client::Context;
 use tower::ServiceExt as _;
 
 use super::*;
-use crate::console::{Console, ConsoleSettings, Links};
-use crate::person::Person;
+use crate::server::console::{Console, ConsoleSettings, Links};
+use crate::server::person::Person;
 
 /// A console for one person whose node is never called.
 async fn console() -> (Arc<Shared>, Links) {
@@ -41,7 +41,7 @@ async fn ask(shared: &Arc<Shared>, method: &str, path: &str, headers: &[(&str, &
         request = request.header(*name, *value);
     }
     let request = request.body(Body::from(body.to_owned())).unwrap();
-    let answer = around(crate::routes::with_sign_in(), shared).oneshot(request).await.unwrap();
+    let answer = around(crate::server::routes::with_sign_in(), shared).oneshot(request).await.unwrap();
     let (parts, body) = answer.into_parts();
     let body = axum::body::to_bytes(body, usize::MAX).await.unwrap();
     Answer { status: parts.status, headers: parts.headers, text: String::from_utf8(body.to_vec()).unwrap() }
