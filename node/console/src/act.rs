@@ -11,7 +11,7 @@ use comity_core::records::document::{GrantDecision, Stance, Title};
 use comity_core::{MemberId, RecordId, RecordKind};
 
 use crate::language::Language;
-use crate::marking::HighestMarking;
+use crate::layout::marking::HighestMarking;
 use crate::motion;
 use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};

@@ -5,7 +5,7 @@ use comity_client::answer::{ApplicantCopy, ExportedRecord, ExportedVersion};
 use comity_core::sharing::release::ReleaseLevel;
 
 use crate::language::{Language, capitalised};
-use crate::parts::{Fact, facts_of};
+use crate::layout::parts::{Fact, facts_of};
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

@@ -12,7 +12,7 @@ use comity_core::text::word_runs::WordRuns;
 
 use crate::gist;
 use crate::language::{Language, plain};
-use crate::parts::{Cell, Fact, Run};
+use crate::layout::parts::{Cell, Fact, Run};
 use crate::texts::{fill, texts};
 
 texts! { pub(crate) struct Words {

@@ -5,7 +5,7 @@ use comity_core::records::document::Inquiry;
 
 use crate::case::incident_cell;
 use crate::language::{Language, capitalised};
-use crate::parts::{Cell, Fact};
+use crate::layout::parts::{Cell, Fact};
 use crate::texts::texts;
 
 texts! { pub(crate) struct Words {

@@ -6,7 +6,7 @@ use comity_core::subjects::subject::Link;
 
 use crate::case::{Case, dated};
 use crate::language::Language;
-use crate::parts::Cell;
+use crate::layout::parts::Cell;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};

@@ -4,7 +4,7 @@ use comity_core::MemberId;
 use comity_core::sharing::no_access::NoAccess;
 
 use crate::language::Language;
-use crate::parts::Tone;
+use crate::layout::parts::Tone;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

@@ -43,7 +43,7 @@ mod tasks;
 use comity_core::Role;
 
 use self::navigation::SUBJECTS;
-use crate::page::Page;
+use crate::layout::page::Page;
 
 /// Every page.
 pub fn all() -> impl Iterator<Item = &'static Page> {

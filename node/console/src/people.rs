@@ -9,11 +9,11 @@ use axum::response::{IntoResponse as _, Redirect, Response};
 use comity_client::answer::DisplayNames;
 use comity_core::Role;
 
-use crate::frame::Frame;
 use crate::language::Language;
-use crate::marking::HighestMarking;
-use crate::page::PageContent;
-use crate::parts::Form;
+use crate::layout::frame::Frame;
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::PageContent;
+use crate::layout::parts::Form;
 use crate::problem::Problem;
 use crate::server::fields::is_own;
 use crate::server::guard::CheckedRequest;

@@ -11,7 +11,7 @@ use comity_core::values::edtf::DateRange;
 
 use crate::case::{self, Case, source_record, subject_facts};
 use crate::language::{Language, plain};
-use crate::parts::{Cell, Fact, Run, Tone};
+use crate::layout::parts::{Cell, Fact, Run, Tone};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};

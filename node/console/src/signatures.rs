@@ -6,7 +6,7 @@ use comity_client::signing::{self, SigningKeyFile, ToSign};
 use comity_core::list::Command;
 use comity_core::signatures::dsse::EnvelopeSignature;
 
-use crate::page::Done;
+use crate::layout::page::Done;
 use crate::pages::approvals::cautions::{marking, of_approval_in_full};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;

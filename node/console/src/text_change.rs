@@ -9,7 +9,7 @@ use comity_core::text::sentences::sentences;
 
 use crate::case::{self, Case};
 use crate::language::Language;
-use crate::parts::{Change, Row};
+use crate::layout::parts::{Change, Row};
 use crate::texts::{fill, texts};
 
 texts! { pub(crate) struct Words {

@@ -8,10 +8,10 @@ use axum::response::{IntoResponse as _, Redirect, Response};
 use comity_core::Role;
 use comity_core::subjects::attack;
 
-use crate::frame::{Frame, TOUR};
-use crate::marking::HighestMarking;
-use crate::page::PageContent;
-use crate::parts::Form;
+use crate::layout::frame::{Frame, TOUR};
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::PageContent;
+use crate::layout::parts::Form;
 use crate::problem::Problem;
 use crate::server::guard::CheckedRequest;
 use crate::server::request_context::{REQUEST_ID, TOKEN};

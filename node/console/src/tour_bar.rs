@@ -3,7 +3,7 @@
 //! INVARIANT: it has only fixed words, and so tells no state anything that its own node does not.
 
 use crate::language::Language;
-use crate::parts::Form;
+use crate::layout::parts::Form;
 use crate::texts::{fill, texts};
 use crate::tour_stops::{Arrival, Detour, Scene};
 

@@ -32,9 +32,9 @@ use comity_core::messages::rpc::Rpc;
 
 use self::status::state;
 use self::words::Words;
-use crate::marking::HighestMarking;
-use crate::page::{Page, PageContent};
-use crate::parts::{Cell, Listing, Table};
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::{Page, PageContent};
+use crate::layout::parts::{Cell, Listing, Table};
 use crate::problem::Problem;
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;

@@ -20,9 +20,9 @@ use comity_core::messages::rpc::Rpc;
 
 use self::question::Kind;
 use crate::language::Language;
-use crate::marking::HighestMarking;
-use crate::page::{Page, PageContent};
-use crate::parts::{Cell, Fact};
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::{Page, PageContent};
+use crate::layout::parts::{Cell, Fact};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::texts::texts;

@@ -22,8 +22,8 @@ use comity_core::messages::rpc::Rpc;
 
 use self::open::{groups, open_ballots};
 use self::words::Words;
-use crate::page::{Page, PageContent};
-use crate::parts::{Cell, Listing, Search, Table};
+use crate::layout::page::{Page, PageContent};
+use crate::layout::parts::{Cell, Listing, Search, Table};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 

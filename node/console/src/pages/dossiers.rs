@@ -6,7 +6,7 @@ mod request;
 
 use comity_core::messages::rpc::Rpc;
 
-use crate::page::Page;
+use crate::layout::page::Page;
 
 pub(super) const PAGES: &[Page] = &[
     Page {

@@ -14,7 +14,7 @@ use comity_core::messages::rpc::Rpc;
 use comity_core::records::document::Evidence;
 
 use super::editor::step::Draft as _;
-use crate::page::Page;
+use crate::layout::page::Page;
 
 pub(super) const PAGES: &[Page] = &[
     Page {

@@ -14,7 +14,7 @@ mod show;
 use comity_core::messages::rpc::Rpc;
 
 use self::batch::Batch;
-use crate::page::Page;
+use crate::layout::page::Page;
 use crate::pages::list_work::{GAPS_PATH, Sections};
 
 pub(super) const PAGES: &[Page] = &[

@@ -10,9 +10,9 @@ use jiff::civil::Time;
 
 use super::editor::reader::Reader;
 use super::record_page::own_evidence;
-use crate::marking::HighestMarking;
-use crate::page::{Done, Page, PageContent};
-use crate::parts::{Cell, Choice, CompleteForm, Confirm, Item, Table};
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::{Done, Page, PageContent};
+use crate::layout::parts::{Cell, Choice, CompleteForm, Confirm, Item, Table};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;

@@ -4,9 +4,9 @@ use askama::Template;
 use comity_core::messages::rpc::Rpc;
 use comity_core::records::marking::Tier;
 
-use crate::marking::{self, HighestMarking};
-use crate::page::{Page, PageContent};
-use crate::parts::{Cell, Fact};
+use crate::layout::marking::{self, HighestMarking};
+use crate::layout::page::{Page, PageContent};
+use crate::layout::parts::{Cell, Fact};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::texts::texts;

@@ -11,9 +11,9 @@ use comity_core::records::document::Incident;
 use comity_core::{RecordKind, Role};
 
 use super::editor::step::Draft as _;
-use crate::marking::HighestMarking;
-use crate::page::{Page, PageContent};
-use crate::parts::{Cell, Listing, Table};
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::{Page, PageContent};
+use crate::layout::parts::{Cell, Listing, Table};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};

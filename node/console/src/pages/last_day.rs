@@ -4,7 +4,7 @@ use jiff::tz::TimeZone;
 use jiff::{SignedDuration, Timestamp};
 
 use crate::language::Language;
-use crate::parts::Field;
+use crate::layout::parts::Field;
 use crate::server::request_context::RequestContext;
 use crate::texts::texts;
 use crate::time_zone;

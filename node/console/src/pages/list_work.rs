@@ -7,7 +7,7 @@ use comity_core::Role;
 use comity_core::subjects::subject::SourceRecord;
 
 use crate::language::Language;
-use crate::parts::{Cell, Listing};
+use crate::layout::parts::{Cell, Listing};
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;
 use crate::texts::texts;

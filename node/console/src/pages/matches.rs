@@ -10,10 +10,10 @@ use comity_core::messages::rpc::Rpc;
 
 use self::words::{Words, decided, support};
 use crate::case::source_record;
-use crate::marking::HighestMarking;
-use crate::page::{Page, PageContent};
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::{Page, PageContent};
+use crate::layout::parts::{Cell, Table};
 use crate::pages::list_work::{ListingsPage, MATCHES_PATH, PAIR_PATH, Sections, pair_address};
-use crate::parts::{Cell, Table};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 

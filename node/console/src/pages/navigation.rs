@@ -3,7 +3,7 @@
 use comity_core::Role;
 
 use super::{approvals, audit, ballots, list, partners, proposals, recalls, releases, requests};
-use crate::page::Page;
+use crate::layout::page::Page;
 
 pub(super) static SUBJECTS: &[&[Page]] = &[
     approvals::PAGES,

@@ -6,10 +6,10 @@ use comity_core::list::EntryId;
 use comity_core::messages::rpc::Rpc;
 
 use crate::language::Language;
-use crate::marking::HighestMarking;
-use crate::page::{Page, PageContent};
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::{Page, PageContent};
+use crate::layout::parts::{Cell, Table, Tone};
 use crate::pages::list_work::{LISTS_PATH, ListingsPage, Sections};
-use crate::parts::{Cell, Table, Tone};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::side_by_side::changes;

@@ -17,7 +17,7 @@ mod would_see;
 
 use comity_core::messages::rpc::Rpc;
 
-use crate::page::Page;
+use crate::layout::page::Page;
 
 pub(super) const PAGES: &[Page] = &[
     Page {

@@ -8,9 +8,9 @@ use comity_core::messages::rpc::Rpc;
 use comity_core::{RecordId, Role};
 
 use super::record_page::{self, RecordPage};
-use crate::marking::HighestMarking;
-use crate::page::{Page, PageContent};
-use crate::parts::{Cell, Fact, Table};
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::{Page, PageContent};
+use crate::layout::parts::{Cell, Fact, Table};
 use crate::problem::Problem;
 use crate::roster;
 use crate::server::request_context::RequestContext;

@@ -15,8 +15,8 @@ use comity_core::messages::rpc::Rpc;
 use comity_core::records::document::IntendedUse;
 use comity_core::records::marking::Handling;
 
-use crate::page::Page;
-use crate::parts::Cell;
+use crate::layout::page::Page;
+use crate::layout::parts::Cell;
 use crate::server::request_context::RequestContext;
 use crate::texts::texts;
 

@@ -6,9 +6,9 @@ use comity_core::records::document::{Document, Evidence};
 use comity_core::{RecordId, RecordKind, Role};
 
 use crate::language::{Language, capitalised};
-use crate::marking::HighestMarking;
-use crate::page::PageContent;
-use crate::parts::{Cell, CompleteForm, Fact, Item, Listing};
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::PageContent;
+use crate::layout::parts::{Cell, CompleteForm, Fact, Item, Listing};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::texts::texts;

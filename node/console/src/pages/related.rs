@@ -8,7 +8,7 @@ use comity_core::{RecordId, RecordKind};
 
 use super::record_page::page_of;
 use crate::language::Language;
-use crate::parts::{Cell, Table, Tone};
+use crate::layout::parts::{Cell, Table, Tone};
 use crate::server::request_context::RequestContext;
 use crate::texts::texts;
 

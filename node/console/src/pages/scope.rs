@@ -10,10 +10,10 @@ use comity_core::subjects::subject::Programme;
 
 use crate::case::source_record;
 use crate::language::Language;
-use crate::marking::HighestMarking;
-use crate::page::{Done, Page, PageContent};
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::{Done, Page, PageContent};
+use crate::layout::parts::{Cell, Choice, Choices, CompleteForm, Confirm, Item, Table};
 use crate::pages::list_work::{SCOPE_PATH, Sections, neighbours};
-use crate::parts::{Cell, Choice, Choices, CompleteForm, Confirm, Item, Table};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};

@@ -12,9 +12,9 @@ use comity_core::messages::rpc::Rpc;
 use comity_core::records::clearance::Person;
 
 use self::table::StaffTable;
-use crate::marking::HighestMarking;
-use crate::page::{Page, PageContent};
-use crate::parts::{Cell, Fact, Listing, Table};
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::{Page, PageContent};
+use crate::layout::parts::{Cell, Fact, Listing, Table};
 use crate::problem::Problem;
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;

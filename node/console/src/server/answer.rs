@@ -10,11 +10,11 @@ use axum::response::{IntoResponse as _, Redirect, Response};
 use comity_client::Node;
 use comity_client::answer::DisplayNames;
 
-use crate::frame::Frame;
 use crate::language::Language;
-use crate::page::{File, Page, PageContent};
+use crate::layout::frame::Frame;
+use crate::layout::page::{File, Page, PageContent};
+use crate::layout::search_texts;
 use crate::problem::Problem;
-use crate::search_texts;
 use crate::server::cookies::with_language;
 use crate::server::fields::{Fields, address};
 use crate::server::guard::CheckedRequest;

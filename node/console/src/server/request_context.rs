@@ -9,7 +9,7 @@ use comity_client::answer::DisplayNames;
 use comity_core::approvals::approval::ApprovalId;
 
 use crate::language::Language;
-use crate::parts::{Choice, Choices, Field, Form, NextPage, Search};
+use crate::layout::parts::{Choice, Choices, Field, Form, NextPage, Search};
 use crate::problem::Problem;
 use crate::reviews::Review;
 use crate::server::fields::Fields;

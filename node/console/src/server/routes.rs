@@ -10,8 +10,9 @@ use axum::routing::{any, get, post};
 use axum::{Router, http::StatusCode};
 use comity_core::Role;
 
-use crate::frame::{Frame, SIGN_OUT, TOUR};
 use crate::language::Language;
+use crate::layout::branding;
+use crate::layout::frame::{Frame, SIGN_OUT, TOUR};
 use crate::problem::Problem;
 use crate::server::answer::{answer, missing};
 use crate::server::cookies::{COOKIE, with_cookie, with_language};
@@ -22,7 +23,7 @@ use crate::server::request_context::{REQUEST_ID, TOKEN};
 use crate::server::secrets::FormOf;
 use crate::server::shared::Shared;
 use crate::tour_stops::Tour;
-use crate::{branding, pages, people, tour};
+use crate::{pages, people, tour};
 
 /// The routes of a console on loopback, where a link signs people in.
 pub(crate) fn with_sign_in() -> Router<Arc<Shared>> {

@@ -3,7 +3,7 @@
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use crate::marking::HighestMarking;
+use crate::layout::marking::HighestMarking;
 use crate::server::moment::Moment;
 use crate::server::secrets::Secrets;
 use crate::tour_stops::Arrival;

@@ -6,7 +6,7 @@ use comity_core::{RecordId, RecordKind};
 
 use super::outcome;
 use super::status::state;
-use crate::parts::{Cell, Fact};
+use crate::layout::parts::{Cell, Fact};
 use crate::server::request_context::RequestContext;
 use crate::texts::texts;
 use crate::time_zone;

@@ -11,9 +11,9 @@ use comity_core::list::{CaseId, EntryId, Ground, Motion};
 
 use self::sentences::{Sentences, Writer};
 use crate::language::Language;
-use crate::marking::HighestMarking;
-use crate::page::PageContent;
-use crate::parts::Caution;
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::PageContent;
+use crate::layout::parts::Caution;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 

@@ -6,7 +6,7 @@ use comity_core::approvals::outcome::Outcome;
 use comity_core::signatures::dsse::EnvelopeSignature;
 
 use super::{batch_decision, endings};
-use crate::page::Done;
+use crate::layout::page::Done;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;

@@ -9,7 +9,7 @@ use super::decide::WITHDRAW;
 use super::{consequence, endings};
 use crate::consequences;
 use crate::language::Language;
-use crate::parts::{Choice, CompleteForm, Confirm};
+use crate::layout::parts::{Choice, CompleteForm, Confirm};
 use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 

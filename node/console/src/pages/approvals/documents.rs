@@ -7,7 +7,7 @@ use comity_core::{Marking, MemberId, RecordId, RecordKind};
 use super::withheld::{self, Sent};
 use crate::inquiry_facts::inquiry_facts;
 use crate::language::Language;
-use crate::parts::{Cell, Fact, facts_of};
+use crate::layout::parts::{Cell, Fact, facts_of};
 use crate::texts::texts;
 
 texts! { struct Words {

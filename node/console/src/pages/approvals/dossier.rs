@@ -7,7 +7,7 @@ use comity_core::sharing::dossier::{Selection, WhyOmitted};
 use comity_core::{RecordId, RecordKind};
 
 use crate::language::Language;
-use crate::parts::{Cell, Fact, Table, Tone};
+use crate::layout::parts::{Cell, Fact, Table, Tone};
 use crate::texts::{fill, texts};
 
 texts! { pub(in crate::pages) struct Words {

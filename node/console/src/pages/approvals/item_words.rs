@@ -7,7 +7,7 @@ use comity_core::list::{BallotId, EntryId};
 
 use super::outcome;
 use crate::language::Language;
-use crate::parts::{Cell, Tone};
+use crate::layout::parts::{Cell, Tone};
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

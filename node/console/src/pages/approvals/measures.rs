@@ -6,7 +6,7 @@ use comity_client::answer::{Approval, Entry};
 use comity_core::approvals::action::{Action, CommandAction};
 use comity_core::subjects::subject::Slug;
 
-use crate::parts::Cell;
+use crate::layout::parts::Cell;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};

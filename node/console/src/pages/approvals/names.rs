@@ -5,7 +5,7 @@ use comity_core::approvals::approval::ApprovalId;
 
 use super::measures::MeasureColumns;
 use super::{cautions, item_words, items};
-use crate::parts::{Cell, Table, Tone};
+use crate::layout::parts::{Cell, Table, Tone};
 use crate::server::request_context::RequestContext;
 use crate::texts::texts;
 

@@ -6,7 +6,7 @@ use comity_core::sharing::policy_preview::PolicyPreview;
 
 use crate::act::party_names;
 use crate::language::Language;
-use crate::parts::{Cell, Fact, Table};
+use crate::layout::parts::{Cell, Fact, Table};
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

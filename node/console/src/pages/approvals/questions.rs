@@ -5,9 +5,9 @@ use comity_core::RecordKind;
 use comity_core::approvals::action::{Action, RecordAction};
 use comity_core::records::document::LinkTarget;
 
-use crate::marking::HighestMarking;
+use crate::layout::marking::HighestMarking;
+use crate::layout::parts::{Cell, Fact};
 use crate::pages::related;
-use crate::parts::{Cell, Fact};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};

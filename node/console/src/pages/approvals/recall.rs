@@ -6,8 +6,8 @@ use comity_core::approvals::approval::Details;
 
 use crate::erasure_residue;
 use crate::language::Language;
+use crate::layout::parts::{Cell, Fact};
 use crate::pages::record_page::{address_of, name_of};
-use crate::parts::{Cell, Fact};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};

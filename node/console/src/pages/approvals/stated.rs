@@ -8,7 +8,7 @@ use comity_core::records::document::{GrantDecision, Purpose};
 use comity_core::values::edtf::PartialDate;
 
 use crate::language::Language;
-use crate::parts::Fact;
+use crate::layout::parts::Fact;
 use crate::texts::texts;
 
 texts! { struct Words {

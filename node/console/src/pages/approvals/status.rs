@@ -5,7 +5,7 @@ use comity_core::messages::reason::Reason;
 
 use super::words::Words;
 use crate::language::Language;
-use crate::parts::{Cell, Tone};
+use crate::layout::parts::{Cell, Tone};
 
 pub(crate) fn state(language: Language, approval: &Approval) -> Cell {
     let words = Words::of(language);

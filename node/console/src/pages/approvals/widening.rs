@@ -10,10 +10,10 @@ use comity_core::{MemberId, RecordId};
 
 use crate::act::party_names;
 use crate::language::Language;
-use crate::marking::HighestMarking;
+use crate::layout::marking::HighestMarking;
+use crate::layout::parts::{Cell, Change, Listing, Row, Table, Tone};
 use crate::pages::partners;
 use crate::pages::record_page::name_of;
-use crate::parts::{Cell, Change, Listing, Row, Table, Tone};
 use crate::permission::Access;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;

@@ -7,7 +7,7 @@ use comity_core::sharing::release_preview::ReleasePreview;
 use comity_core::{MemberId, RecordId};
 
 use crate::language::Language;
-use crate::parts::Fact;
+use crate::layout::parts::Fact;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

@@ -10,8 +10,8 @@ use comity_client::log_proof::Tampering;
 
 use super::progress;
 use super::proof::{Proof, facts};
-use crate::marking::HighestMarking;
-use crate::page::PageContent;
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::PageContent;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};

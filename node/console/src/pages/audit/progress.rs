@@ -9,8 +9,8 @@ use comity_client::Node;
 use comity_client::log_trust::NotProven;
 
 use super::unverified::not_proven;
-use crate::marking::HighestMarking;
-use crate::page::PageContent;
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::PageContent;
 use crate::problem::Problem;
 use crate::server::fields::address;
 use crate::server::log_readings::{LogReadings, Progress, State};

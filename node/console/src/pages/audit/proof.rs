@@ -8,7 +8,7 @@ use jiff::Timestamp;
 use super::question::Question;
 use super::unverified::not_proven;
 use crate::language::Language;
-use crate::parts::{Cell, Fact};
+use crate::layout::parts::{Cell, Fact};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};

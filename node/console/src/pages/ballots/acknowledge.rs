@@ -6,7 +6,7 @@ use comity_core::list::BallotId;
 use comity_core::messages::reason::Reason;
 
 use super::read::read;
-use crate::page::Done;
+use crate::layout::page::Done;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;

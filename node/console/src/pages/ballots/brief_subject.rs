@@ -6,7 +6,7 @@ use comity_core::records::proposal::{IncidentMention, PublicPart, SubjectEvent};
 use crate::case::{event_cell, incident_cell};
 use crate::gist::Excerpt;
 use crate::language::Language;
-use crate::parts::{Cell, Fact};
+use crate::layout::parts::{Cell, Fact};
 use crate::text_change::TextChange;
 use crate::texts::{fill, texts};
 

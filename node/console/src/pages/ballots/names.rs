@@ -2,7 +2,7 @@
 
 use comity_client::answer::{Ballot, Titles};
 
-use crate::marking::HighestMarking;
+use crate::layout::marking::HighestMarking;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 

@@ -5,7 +5,7 @@ use comity_core::MemberId;
 use comity_core::list::{BallotOutcome, Choice};
 
 use crate::language::Language;
-use crate::parts::{Cell, Tone};
+use crate::layout::parts::{Cell, Tone};
 use crate::server::request_context::RequestContext;
 use crate::texts::texts;
 

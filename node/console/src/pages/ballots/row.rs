@@ -5,7 +5,7 @@ use comity_client::answer::Ballot;
 use super::words::{Words, title};
 use super::{next, position};
 use crate::language::Language;
-use crate::parts::Cell;
+use crate::layout::parts::Cell;
 use crate::server::request_context::RequestContext;
 use crate::texts::fill;
 

@@ -10,10 +10,10 @@ use comity_core::RecordId;
 
 use crate::batch_signatures;
 use crate::language::Language;
-use crate::marking::HighestMarking;
-use crate::page::{Done, PageContent};
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::{Done, PageContent};
+use crate::layout::parts::{Cell, Table};
 use crate::pages::approvals::item_words::address_of;
-use crate::parts::{Cell, Table};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};

@@ -8,7 +8,7 @@ use comity_core::approvals::action::BatchAction;
 use comity_core::approvals::approval::ApprovalKind;
 
 use crate::language::Language;
-use crate::parts::{Cell, Confirm, Field, Form, Item, Listing, Table, Tone};
+use crate::layout::parts::{Cell, Confirm, Field, Form, Item, Listing, Table, Tone};
 use crate::problem::Problem;
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;

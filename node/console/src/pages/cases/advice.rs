@@ -6,7 +6,7 @@ use comity_core::list::EntryId;
 use comity_core::list::entry_graph::EndStatus;
 
 use super::file::CaseFile;
-use crate::parts::Cell;
+use crate::layout::parts::Cell;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};

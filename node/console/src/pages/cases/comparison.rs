@@ -8,8 +8,8 @@ use comity_core::records::proposal::PublicPart;
 
 use super::file::CaseFile;
 use crate::entry_search;
+use crate::layout::parts::{Cell, Change};
 use crate::pages::proposals::show::{Guess, GuessedEntry};
-use crate::parts::{Cell, Change};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::text_change::TextChange;

@@ -12,7 +12,7 @@ use comity_core::records::document::LinkTarget;
 use comity_core::{RecordId, RecordKind, Role};
 use futures::try_join;
 
-use crate::marking::HighestMarking;
+use crate::layout::marking::HighestMarking;
 use crate::pages::related::{about, of_case};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;

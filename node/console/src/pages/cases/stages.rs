@@ -6,8 +6,8 @@ use comity_client::answer::{BallotState, Entry, EntryStatus, ProposalStatus, Rec
 
 use super::file::CaseFile;
 use crate::language::Language;
-use crate::parts::Progress::{Ahead, Current, Done, Stopped};
-use crate::parts::{Stage, Stages};
+use crate::layout::parts::Progress::{Ahead, Current, Done, Stopped};
+use crate::layout::parts::{Stage, Stages};
 use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 

@@ -1,10 +1,10 @@
 //! The proposals, evidence, incidents, ballots and delisting requests of a case. Each is named, and leads to its own page.
 
 use super::file::CaseFile;
+use crate::layout::parts::{Cell, Table, Tone};
 use crate::motion::kind_of;
 use crate::pages::ballots::{next, position};
 use crate::pages::{related, requests};
-use crate::parts::{Cell, Table, Tone};
 use crate::server::request_context::RequestContext;
 use crate::texts::texts;
 

@@ -17,7 +17,7 @@ use jiff::tz::TimeZone;
 use super::file::CaseFile;
 use crate::ballot_outcome;
 use crate::language::Language;
-use crate::parts::{Cell, Event, Tone};
+use crate::layout::parts::{Cell, Event, Tone};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};

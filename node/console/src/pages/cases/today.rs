@@ -9,7 +9,7 @@ use comity_names::NameSearch;
 use super::file::CaseFile;
 use crate::case::{self, event_cell};
 use crate::entry_search;
-use crate::parts::{Cell, Fact};
+use crate::layout::parts::{Cell, Fact};
 use crate::problem::Problem;
 use crate::publications::publications;
 use crate::server::request_context::RequestContext;

@@ -6,12 +6,12 @@ use comity_core::{Role, Timestamp};
 
 use super::download;
 use crate::language::Language;
-use crate::marking::HighestMarking;
-use crate::page::PageContent;
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::PageContent;
+use crate::layout::parts::{Cell, Table, Tone};
 use crate::pages::approvals;
 use crate::pages::record_page::{self, RecordPage};
 use crate::pages::tasks::sentence::dossier_change;
-use crate::parts::{Cell, Table, Tone};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};

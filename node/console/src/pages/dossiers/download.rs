@@ -11,11 +11,11 @@ use comity_core::{Role, Timestamp, sha256};
 use comity_dossier::{STATEMENT, zipped};
 
 use crate::language::Language;
-use crate::marking::HighestMarking;
-use crate::page::{Done, File, PageContent};
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::{Done, File, PageContent};
+use crate::layout::parts::{Cell, CompleteForm, Confirm, Table};
 use crate::pages::approvals;
 use crate::pages::record_page::RecordPage;
-use crate::parts::{Cell, CompleteForm, Confirm, Table};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};

@@ -8,12 +8,12 @@ use comity_core::sharing::dossier::{Addressee, Selection};
 use comity_core::{RecordId, RecordKind, Role};
 
 use crate::language::capitalised;
-use crate::marking::HighestMarking;
-use crate::page::{Done, PageContent};
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::{Done, PageContent};
+use crate::layout::parts::{Choice, CompleteForm, Confirm, Item};
 use crate::pages::editor::reader::Reader;
 use crate::pages::record_page::{self, RecordPage};
 use crate::pages::{approvals, list};
-use crate::parts::{Choice, CompleteForm, Confirm, Item};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;

@@ -5,8 +5,8 @@ use comity_client::answer::{Record, RecordChange};
 use comity_core::records::document::Document;
 
 use crate::language::Language;
-use crate::page::Done;
-use crate::parts::{Confirm, Preferred};
+use crate::layout::page::Done;
+use crate::layout::parts::{Confirm, Preferred};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;

@@ -1,7 +1,7 @@
 //! The fields of a page with their values, before they are shown or read.
 
 use crate::language::Language;
-use crate::parts::{Choice, Item, Section};
+use crate::layout::parts::{Choice, Item, Section};
 use crate::server::request_context::RequestContext;
 
 /// Fields below one heading.

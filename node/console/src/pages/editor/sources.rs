@@ -6,7 +6,7 @@ use super::input::{Group, Input};
 use super::reader::Reader;
 use super::step::Context;
 use crate::language::Language;
-use crate::parts::Choice;
+use crate::layout::parts::Choice;
 use crate::texts::texts;
 
 texts! { pub(crate) struct Words {

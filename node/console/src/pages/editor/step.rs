@@ -13,7 +13,7 @@ use super::input::{Group, Input};
 use super::merge::SEEN;
 use super::reader::{REMOVE, Reader};
 use crate::language::Language;
-use crate::parts::{Cell, Choice, Tone};
+use crate::layout::parts::{Cell, Choice, Tone};
 use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 

@@ -5,9 +5,9 @@ use comity_client::answer::{Record, RecordState};
 
 use super::step::Draft;
 use crate::language::Language;
-use crate::marking::HighestMarking;
-use crate::page::PageContent;
-use crate::parts::{Cell, TaskRow};
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::PageContent;
+use crate::layout::parts::{Cell, TaskRow};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};

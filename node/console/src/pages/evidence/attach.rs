@@ -9,12 +9,12 @@ use comity_core::records::proposal::Proposal;
 
 use super::targets::{self, ABOUT, Target};
 use crate::entry_search::CHOICES_MAX;
-use crate::marking::HighestMarking;
-use crate::page::{Done, PageContent};
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::{Done, PageContent};
+use crate::layout::parts::{Cell, Choice, CompleteForm, Confirm, Item, Search};
 use crate::pages::editor::task_list::{self, is_editable, share_warning};
 use crate::pages::editor::{correction, step_page};
 use crate::pages::record_page::own_evidence;
-use crate::parts::{Cell, Choice, CompleteForm, Confirm, Item, Search};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};

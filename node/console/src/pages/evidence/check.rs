@@ -8,11 +8,11 @@ use comity_core::values::canonical::Hex32;
 
 use super::new;
 use crate::language::Language;
-use crate::marking::HighestMarking;
-use crate::page::{Done, PageContent};
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::{Done, PageContent};
+use crate::layout::parts::{Cell, Confirm, Fact, Field, Form, Tone};
 use crate::pages::proposals::record::record_of;
 use crate::pages::record_page::{RecordPage, page_of};
-use crate::parts::{Cell, Confirm, Fact, Field, Form, Tone};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::texts::texts;

@@ -1,6 +1,6 @@
 //! Edits an own evidence reference by its task list.
 
-use crate::page::{Done, PageContent};
+use crate::layout::page::{Done, PageContent};
 use crate::pages::editor::step_page::StepPage;
 use crate::pages::editor::task_list;
 use crate::pages::record_page::own_evidence;

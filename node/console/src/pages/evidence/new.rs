@@ -9,9 +9,9 @@ use comity_core::{Marking, Role, Tier};
 
 use super::form;
 use super::targets::{self, ABOUT, Target};
-use crate::page::{Done, PageContent};
+use crate::layout::page::{Done, PageContent};
+use crate::layout::parts::{Choice, Choices, Confirm, Field, Form, Item, Section};
 use crate::pages::editor::marking;
-use crate::parts::{Choice, Choices, Confirm, Field, Form, Item, Section};
 use crate::problem::{Problem, invalid_field};
 use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};

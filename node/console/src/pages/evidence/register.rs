@@ -6,12 +6,12 @@ use comity_core::records::document::Evidence;
 use comity_core::{RecordKind, Role};
 
 use super::targets::{self, ABOUT, Target};
-use crate::marking::HighestMarking;
-use crate::page::PageContent;
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::PageContent;
+use crate::layout::parts::{Listing, Search};
 use crate::pages::editor::step::Draft as _;
 use crate::pages::editor::task_list::is_editable;
 use crate::pages::related;
-use crate::parts::{Listing, Search};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};

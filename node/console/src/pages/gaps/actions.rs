@@ -9,8 +9,8 @@ use super::batch::Batch;
 use super::found::{GAP, KIND, LIKE};
 use super::{describe, measures};
 use crate::language::Language;
+use crate::layout::parts::{Cell, Search};
 use crate::pages::list_work::{GAPS_PATH, PAIR_PATH, pair_address};
-use crate::parts::{Cell, Search};
 use crate::server::fields::address;
 use crate::texts::texts;
 

@@ -9,8 +9,8 @@ use comity_core::official::gaps::{GapKind, MissingDetail, Remedy};
 use crate::case::source_record;
 use crate::gist::Excerpt;
 use crate::language::Language;
+use crate::layout::parts::{Cell, Table, Tone};
 use crate::pages::list_work::gap_address;
-use crate::parts::{Cell, Table, Tone};
 use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 

@@ -9,10 +9,10 @@ use comity_core::Role;
 
 use super::found::{self, KIND};
 use super::{actions, describe, dismissed, measures};
-use crate::marking::HighestMarking;
-use crate::page::PageContent;
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::PageContent;
+use crate::layout::parts::{Cell, Listing, Search};
 use crate::pages::list_work::{GAPS_PATH, Sections, neighbours};
-use crate::parts::{Cell, Listing, Search};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::texts::texts;

@@ -7,11 +7,11 @@ use comity_core::official::gaps::GapKind;
 
 use super::{actions, describe, drafts, found};
 use crate::case::source_record;
-use crate::marking::HighestMarking;
-use crate::page::{Done, PageContent};
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::{Done, PageContent};
+use crate::layout::parts::{Cell, CompleteForm, Confirm, Fact, Item};
 use crate::pages::list_work::{gap_address, gaps_link};
 use crate::pages::proposals::official;
-use crate::parts::{Cell, CompleteForm, Confirm, Fact, Item};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::side_by_side::designation_facts;

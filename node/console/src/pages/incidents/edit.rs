@@ -5,7 +5,7 @@ use comity_core::records::document::{Document, Incident};
 use comity_core::{Marking, Role, Tier};
 
 use super::form;
-use crate::page::{Done, PageContent};
+use crate::layout::page::{Done, PageContent};
 use crate::pages::editor::input::Group;
 use crate::pages::editor::reader::Reader;
 use crate::pages::editor::step::Draft as _;

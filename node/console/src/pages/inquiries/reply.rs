@@ -3,11 +3,11 @@
 use comity_client::answer::{AccessLevel, InquiryStatus, Record, RecordFilter, ShareRequest};
 use comity_core::{MemberId, RecordId};
 
-use crate::marking::HighestMarking;
-use crate::page::{Done, PageContent};
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::{Done, PageContent};
+use crate::layout::parts::{Choice, CompleteForm, Confirm, Item};
 use crate::pages::editor::marking;
 use crate::pages::record_page::{self, RecordPage};
-use crate::parts::{Choice, CompleteForm, Confirm, Item};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;

@@ -7,7 +7,8 @@ use jiff::Timestamp;
 use jiff::civil::Date;
 
 use crate::language::{Language, capitalised};
-use crate::page::{Done, PageContent};
+use crate::layout::page::{Done, PageContent};
+use crate::layout::parts::Choice;
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::reader::Reader;
 use crate::pages::editor::step::{Draft, State, Step};
@@ -15,7 +16,6 @@ use crate::pages::editor::step_page::{StepForm, StepPage, created};
 use crate::pages::editor::{lines, marking, occurrence, task_list};
 use crate::pages::proposals::share;
 use crate::pages::record_page::for_operator;
-use crate::parts::Choice;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::texts::texts;

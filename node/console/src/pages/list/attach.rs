@@ -7,9 +7,9 @@ use comity_core::subjects::subject::Slug;
 
 use super::entry::entry_of;
 use crate::language::Language;
-use crate::marking::HighestMarking;
-use crate::page::{Done, PageContent};
-use crate::parts::{Choice, CompleteForm, Confirm, FormPage, Item};
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::{Done, PageContent};
+use crate::layout::parts::{Choice, CompleteForm, Confirm, FormPage, Item};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;

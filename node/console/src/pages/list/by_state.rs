@@ -8,9 +8,9 @@ use comity_core::MemberId;
 use comity_design::{StateRow, StateTable};
 
 use crate::language::plain;
-use crate::marking::HighestMarking;
-use crate::page::PageContent;
-use crate::parts::NextPage;
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::PageContent;
+use crate::layout::parts::NextPage;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};

@@ -5,10 +5,10 @@ use comity_core::Role;
 use comity_core::list::{EntryId, Ground, Motion, Statement};
 
 use super::entry::{breadcrumbs, entry_of, name};
-use crate::marking::HighestMarking;
-use crate::page::{Done, PageContent};
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::{Done, PageContent};
+use crate::layout::parts::{Choice, CompleteForm, Confirm, FormPage};
 use crate::pages::approvals::cautions::ballot_in_the_way;
-use crate::parts::{Choice, CompleteForm, Confirm, FormPage};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;

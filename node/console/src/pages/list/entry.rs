@@ -6,7 +6,7 @@ use comity_core::list::{EntryId, Ground};
 
 use super::words;
 use crate::language::Language;
-use crate::parts::{Cell, Tone};
+use crate::layout::parts::{Cell, Tone};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::texts::texts;

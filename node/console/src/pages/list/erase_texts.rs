@@ -8,9 +8,9 @@ use comity_core::subjects::subject::Link;
 
 use super::delist;
 use super::entry::{breadcrumbs, entry_of, name};
-use crate::marking::HighestMarking;
-use crate::page::{Done, PageContent};
-use crate::parts::{Choice, CompleteForm, Confirm, FormPage};
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::{Done, PageContent};
+use crate::layout::parts::{Choice, CompleteForm, Confirm, FormPage};
 use crate::problem::Problem;
 use crate::publications::publications;
 use crate::server::request_context::RequestContext;

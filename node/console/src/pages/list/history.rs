@@ -4,7 +4,7 @@ use comity_client::answer::TextHistory;
 use comity_core::list::{Authority, EntryId, PublishedEvent};
 
 use crate::language::Language;
-use crate::parts::{Cell, Change, Table};
+use crate::layout::parts::{Cell, Change, Table};
 use crate::problem::Problem;
 use crate::publications::publications;
 use crate::server::request_context::RequestContext;

@@ -4,7 +4,7 @@ use comity_client::answer::{Entry, Measure};
 use comity_core::list::MeasureStanding;
 
 use crate::language::Language;
-use crate::parts::{Cell, Table, Tone};
+use crate::layout::parts::{Cell, Table, Tone};
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

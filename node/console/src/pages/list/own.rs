@@ -5,10 +5,10 @@ use comity_core::Role;
 use comity_core::list::{Command, EntryId};
 
 use super::entry::{breadcrumbs, entry_of, name};
-use crate::page::{Done, PageContent};
+use crate::layout::page::{Done, PageContent};
+use crate::layout::parts::{CompleteForm, Confirm, FormPage};
 use crate::pages::editor::marking;
 use crate::pages::review_reasons;
-use crate::parts::{CompleteForm, Confirm, FormPage};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;

@@ -7,8 +7,8 @@ use comity_core::values::edtf::DateRange;
 use comity_design::{Branch, Picture};
 
 use crate::case::dated;
+use crate::layout::parts::{Cell, Field, Listing, Table};
 use crate::links::end_cell;
-use crate::parts::{Cell, Field, Listing, Table};
 use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};
 

@@ -10,11 +10,11 @@ use comity_core::subjects::subject::SourceRecord;
 
 use super::words::{Words as Labels, decided, support};
 use crate::case::source_record;
-use crate::marking::HighestMarking;
-use crate::page::{Done, PageContent};
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::{Done, PageContent};
+use crate::layout::parts::{Cell, Choice, Fact, Form, Item};
 use crate::pages::gaps::found::{self, GAP, KIND};
 use crate::pages::list_work::{ListingsPage, MATCHES_PATH, PAIR_PATH, Sections, pair_address};
-use crate::parts::{Cell, Choice, Fact, Form, Item};
 use crate::problem::Problem;
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;

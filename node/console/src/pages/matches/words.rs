@@ -3,7 +3,7 @@
 use comity_client::answer::{CandidateSupport, MatchDecision};
 
 use crate::language::Language;
-use crate::parts::{Cell, Tone};
+use crate::layout::parts::{Cell, Tone};
 use crate::server::request_context::RequestContext;
 use crate::texts::texts;
 

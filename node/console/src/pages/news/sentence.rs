@@ -6,8 +6,8 @@ use comity_core::values::code::Code as _;
 use comity_core::{RecordId, RecordKind};
 
 use crate::language::Language;
+use crate::layout::parts::Cell;
 use crate::motion::kind_name;
-use crate::parts::Cell;
 use crate::texts::{fill, texts};
 
 // Each sentence has the state, if the event has one, and then the name or the count.

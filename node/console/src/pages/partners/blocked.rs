@@ -5,8 +5,8 @@ use comity_core::{MemberId, Tier};
 
 use super::describe::record;
 use crate::language::Language;
-use crate::marking::HighestMarking;
-use crate::parts::{Cell, Listing, Table};
+use crate::layout::marking::HighestMarking;
+use crate::layout::parts::{Cell, Listing, Table};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};

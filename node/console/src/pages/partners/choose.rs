@@ -3,7 +3,7 @@
 use super::blocked::Blocked;
 use super::form;
 use super::policy::{PartnerPolicy, ensure_officer};
-use crate::page::{Done, PageContent};
+use crate::layout::page::{Done, PageContent};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};

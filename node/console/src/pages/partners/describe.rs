@@ -4,7 +4,7 @@ use comity_client::answer::AccessLevel;
 use comity_core::{RecordId, RecordKind};
 
 use crate::language::Language;
-use crate::parts::Cell;
+use crate::layout::parts::Cell;
 use crate::texts::texts;
 
 texts! { struct Words {

@@ -5,7 +5,7 @@ use comity_core::{Tier, Timestamp};
 use jiff::civil::Time;
 
 use crate::language::Language;
-use crate::parts::{Choice, Choices, Field, Form};
+use crate::layout::parts::{Choice, Choices, Field, Form};
 use crate::permission::{Access, Records};
 use crate::problem::Problem;
 use crate::server::fields::{Fields, address};

@@ -6,10 +6,10 @@ use comity_core::{MemberId, Role};
 
 use super::describe::{record, sees};
 use crate::language::Language;
-use crate::marking::HighestMarking;
-use crate::page::PageContent;
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::PageContent;
+use crate::layout::parts::{Cell, Fact, Listing, Table, Tone};
 use crate::pages::record_page::{RecordPage, address_of, name_of};
-use crate::parts::{Cell, Fact, Listing, Table, Tone};
 use crate::problem::Problem;
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;

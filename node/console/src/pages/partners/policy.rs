@@ -4,7 +4,7 @@ use comity_client::answer::Policy;
 use comity_core::{MemberId, Role};
 
 use crate::language::Language;
-use crate::parts::{Cell, Tone};
+use crate::layout::parts::{Cell, Tone};
 use crate::permission::Access;
 use crate::problem::Problem;
 use crate::roster;

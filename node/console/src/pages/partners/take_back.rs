@@ -7,10 +7,10 @@ use comity_core::approvals::action::TakeBack;
 use comity_core::{MemberId, RecordId, Role};
 
 use super::held::{self, RECORD};
-use crate::marking::HighestMarking;
-use crate::page::{Done, PageContent};
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::{Done, PageContent};
+use crate::layout::parts::{Choice, CompleteForm, Confirm};
 use crate::pages::record_page::{self, RecordPage, name_of};
-use crate::parts::{Choice, CompleteForm, Confirm};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;

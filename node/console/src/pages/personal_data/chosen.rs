@@ -5,11 +5,11 @@ use comity_core::personal_data::erasure::ErasureResidue;
 use comity_core::{RecordId, Role};
 
 use crate::applicant_copy::applicant_copy;
-use crate::marking::HighestMarking;
-use crate::page::{Done, File, PageContent};
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::{Done, File, PageContent};
+use crate::layout::parts::{Cell, Choice, CompleteForm, Confirm, Fact, Item};
 use crate::pages::record_actions::erase::{next_step, remaining};
 use crate::pages::record_page::{self, RecordPage, address_of};
-use crate::parts::{Cell, Choice, CompleteForm, Confirm, Fact, Item};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};

@@ -5,8 +5,8 @@ use comity_core::sharing::no_access::NoAccess;
 use comity_core::{MemberId, Role};
 
 use crate::language::capitalised;
+use crate::layout::parts::{Cell, Tone};
 use crate::pages::asked::Asked;
-use crate::parts::{Cell, Tone};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};

@@ -8,9 +8,9 @@ use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::SourceRecord;
 use futures::future::try_join_all;
 
-use crate::marking::HighestMarking;
-use crate::page::PageContent;
-use crate::parts::{Cell, NextPage, Search, Table, Tone};
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::PageContent;
+use crate::layout::parts::{Cell, NextPage, Search, Table, Tone};
 use crate::problem::Problem;
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;

@@ -9,12 +9,12 @@ use comity_core::records::proposal::Proposal;
 
 use super::record::own_proposal;
 use crate::case::Case;
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::PageContent;
+use crate::layout::parts::{Cell, Table, Tone};
 use crate::links::name_links;
-use crate::marking::HighestMarking;
-use crate::page::PageContent;
 use crate::pages::editor::marking;
 use crate::pages::editor::step::Draft as _;
-use crate::parts::{Cell, Table, Tone};
 use crate::problem::Problem;
 use crate::roster;
 use crate::server::request_context::RequestContext;

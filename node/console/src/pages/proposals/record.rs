@@ -7,9 +7,9 @@ use comity_core::records::proposal::Proposal;
 use comity_core::{MemberId, Role, VersionId};
 
 use crate::language::Language;
+use crate::layout::parts::{Cell, Fact, Tone};
 use crate::no_access;
 use crate::pages::partners::held;
-use crate::parts::{Cell, Fact, Tone};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};

@@ -4,7 +4,7 @@ use comity_client::answer::{ProposalStatus, Record, RecordState};
 
 use crate::ballot_outcome;
 use crate::language::Language;
-use crate::parts::{Cell, Tone};
+use crate::layout::parts::{Cell, Tone};
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

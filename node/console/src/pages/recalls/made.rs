@@ -4,10 +4,10 @@ use comity_client::answer::{Recall, RecallParty, RecallPartyState, Record, Recor
 use comity_core::{RecordId, RecordKind};
 
 use crate::language::Language;
-use crate::marking::HighestMarking;
-use crate::page::PageContent;
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::PageContent;
+use crate::layout::parts::{Cell, Fact, Table, Tone};
 use crate::pages::record_page::{self, RecordPage, address_of};
-use crate::parts::{Cell, Fact, Table, Tone};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};

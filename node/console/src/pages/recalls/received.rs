@@ -5,11 +5,11 @@ use comity_core::messages::task::Tick;
 use comity_core::{RecordId, Role};
 
 use crate::language::Language;
-use crate::marking::HighestMarking;
-use crate::page::{Done, PageContent};
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::{Done, PageContent};
+use crate::layout::parts::{Cell, CompleteForm, Confirm, Fact, Tone};
 use crate::pages::record_page::{self, RecordPage};
 use crate::pages::tasks::tick;
-use crate::parts::{Cell, CompleteForm, Confirm, Fact, Tone};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;

@@ -5,11 +5,11 @@ use comity_core::records::document::IntendedUse;
 
 use super::release::{self, received};
 use crate::language::Language;
-use crate::page::{Done, PageContent};
+use crate::layout::page::{Done, PageContent};
+use crate::layout::parts::{CompleteForm, Confirm};
 use crate::pages::last_day;
 use crate::pages::proposals::record::terms;
 use crate::pages::record_page::{self, RecordPage};
-use crate::parts::{CompleteForm, Confirm};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;

@@ -8,10 +8,10 @@ use comity_core::records::document::Document;
 use comity_core::{MemberId, RecordId, Role};
 
 use crate::language::{Language, capitalised};
-use crate::marking::HighestMarking;
-use crate::page::{Done, PageContent};
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::{Done, PageContent};
+use crate::layout::parts::{Cell, Choice, CompleteForm, Confirm, Fact};
 use crate::pages::record_page::{self, RecordPage, address_of, for_operator};
-use crate::parts::{Cell, Choice, CompleteForm, Confirm, Fact};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};

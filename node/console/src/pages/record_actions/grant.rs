@@ -4,7 +4,7 @@ use comity_client::answer::{NewReleaseRequest, OnwardRelease, Record, ReleaseTer
 use comity_core::RecordKind;
 
 use super::release::{terms_page, typed_terms};
-use crate::page::{Done, PageContent};
+use crate::layout::page::{Done, PageContent};
 use crate::pages::record_page::{for_operator, page_of};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;

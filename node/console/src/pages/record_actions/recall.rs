@@ -2,9 +2,9 @@
 
 use comity_client::answer::{Recall, Record, RecordState};
 
-use crate::page::{Done, PageContent};
+use crate::layout::page::{Done, PageContent};
+use crate::layout::parts::{Cell, CompleteForm, Confirm, Fact};
 use crate::pages::record_page::{self, RecordPage, page_of, with_grants};
-use crate::parts::{Cell, CompleteForm, Confirm, Fact};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;

@@ -5,10 +5,10 @@ use comity_core::RecordId;
 use comity_core::records::document::IntendedUse;
 
 use crate::language::{Language, capitalised};
-use crate::page::{Done, PageContent};
+use crate::layout::page::{Done, PageContent};
+use crate::layout::parts::{Choice, CompleteForm, Confirm, Item};
 use crate::pages::last_day;
 use crate::pages::record_page::{self, RecordPage, for_operator};
-use crate::parts::{Choice, CompleteForm, Confirm, Item};
 use crate::problem::{Problem, invalid_field};
 use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};

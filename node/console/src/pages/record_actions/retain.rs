@@ -3,11 +3,11 @@
 use comity_client::answer::{ReceivedRecall, RetainedCopy, Titles};
 use comity_core::{RecordId, Role};
 
-use crate::marking::HighestMarking;
-use crate::page::{Done, PageContent};
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::{Done, PageContent};
+use crate::layout::parts::{CompleteForm, Confirm};
 use crate::pages::recalls::received;
 use crate::pages::record_page::{self, RecordPage, address_of, name_of};
-use crate::parts::{CompleteForm, Confirm};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;

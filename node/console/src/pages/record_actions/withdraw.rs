@@ -3,9 +3,9 @@
 use comity_client::answer::{Record, RecordChange, RecordState};
 use comity_core::{MemberId, RecordKind};
 
-use crate::page::{Done, PageContent};
+use crate::layout::page::{Done, PageContent};
+use crate::layout::parts::{Cell, CompleteForm, Confirm};
 use crate::pages::record_page::{RecordPage, page_of, with_grants};
-use crate::parts::{Cell, CompleteForm, Confirm};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;

@@ -8,10 +8,10 @@ use comity_core::{RecordId, RecordKind, Role};
 
 use super::status::{Releases, Status};
 use crate::language::capitalised;
-use crate::marking::HighestMarking;
-use crate::page::{Done, PageContent};
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::{Done, PageContent};
+use crate::layout::parts::{Cell, Choice, CompleteForm, Confirm, Fact, Tone};
 use crate::pages::record_page::{self, RecordPage, address_of, name_of};
-use crate::parts::{Cell, Choice, CompleteForm, Confirm, Fact, Tone};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;

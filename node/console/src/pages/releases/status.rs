@@ -11,8 +11,8 @@ use comity_core::sharing::no_access::NoAccess;
 use comity_core::{MemberId, RecordId, RecordKind};
 
 use crate::language::Language;
+use crate::layout::parts::{Cell, Tone};
 use crate::pages::record_page;
-use crate::parts::{Cell, Tone};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::texts::texts;

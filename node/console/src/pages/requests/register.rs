@@ -3,10 +3,10 @@
 use comity_client::answer::{DelistingRequest, Entry, NewDelistingRequest};
 use comity_core::Role;
 
-use crate::marking::HighestMarking;
-use crate::page::{Done, PageContent};
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::{Done, PageContent};
+use crate::layout::parts::{CompleteForm, Confirm, FormPage};
 use crate::pages::list::breadcrumbs;
-use crate::parts::{CompleteForm, Confirm, FormPage};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;

@@ -7,10 +7,10 @@ use comity_core::{RecordId, Role};
 
 use super::status::{Names, NotSent, is_to_answer, status_cell};
 use super::words;
-use crate::marking::HighestMarking;
-use crate::page::{Done, PageContent};
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::{Done, PageContent};
+use crate::layout::parts::{Cell, CompleteForm, Confirm, Fact, Item};
 use crate::pages::tasks::tick;
-use crate::parts::{Cell, CompleteForm, Confirm, Fact, Item};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;

@@ -10,7 +10,7 @@ use comity_core::{MemberId, RecordId, RecordKind};
 
 use super::words::Words;
 use crate::language::Language;
-use crate::parts::{Cell, Tone};
+use crate::layout::parts::{Cell, Tone};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 

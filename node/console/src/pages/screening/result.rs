@@ -4,7 +4,7 @@ use comity_client::answer::{NotChecked, Screening, ScreeningHit, Snapshot};
 use comity_names::{Reason, list_age};
 
 use crate::language::{Language, capitalised};
-use crate::parts::{Cell, Table, Tone};
+use crate::layout::parts::{Cell, Table, Tone};
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

@@ -8,9 +8,9 @@ use comity_core::records::marking::Compartment;
 
 use super::table::StaffTable;
 use crate::language::Language;
-use crate::marking::HighestMarking;
-use crate::page::{Done, PageContent};
-use crate::parts::{Cell, Choice, FormPage, Item};
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::{Done, PageContent};
+use crate::layout::parts::{Cell, Choice, FormPage, Item};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::texts::texts;

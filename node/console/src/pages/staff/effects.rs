@@ -3,7 +3,7 @@
 use comity_core::records::clearance::effects::{EffectiveRights, StaffEffect};
 
 use crate::language::Language;
-use crate::parts::{Cell, Table};
+use crate::layout::parts::{Cell, Table};
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

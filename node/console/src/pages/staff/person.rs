@@ -5,9 +5,9 @@ use comity_core::{Role, SpiffeId};
 
 use super::clearance;
 use super::table::StaffTable;
-use crate::marking::HighestMarking;
-use crate::page::{Done, PageContent};
-use crate::parts::{Choice, FormPage, Item};
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::{Done, PageContent};
+use crate::layout::parts::{Choice, FormPage, Item};
 use crate::problem::Problem;
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;

@@ -8,9 +8,9 @@ use comity_core::members::pins::{PINS, Pins, Restriction};
 use comity_core::{Role, SpiffeId};
 
 use crate::language::Language;
-use crate::marking::HighestMarking;
-use crate::page::{Done, PageContent};
-use crate::parts::{Cell, Change, CompleteForm, Confirm, Fact, Item, Row, Table};
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::{Done, PageContent};
+use crate::layout::parts::{Cell, Change, CompleteForm, Confirm, Fact, Item, Row, Table};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};

@@ -4,8 +4,8 @@ use comity_client::StatusCode;
 use comity_client::answer::Policy;
 use comity_core::records::clearance::People;
 
-use crate::page::Done;
-use crate::parts::{CompleteForm, Confirm, Item};
+use crate::layout::page::Done;
+use crate::layout::parts::{CompleteForm, Confirm, Item};
 use crate::problem::{Problem, invalid_field};
 use crate::server::request_context::RequestContext;
 use crate::signatures;

@@ -4,8 +4,8 @@ use comity_client::answer::{Task, TaskFilter, Tasks};
 use comity_core::messages::task::Tick;
 
 use crate::language::Language;
-use crate::page::Done;
-use crate::parts::{Cell, Choice, CompleteForm, Confirm, Form};
+use crate::layout::page::Done;
+use crate::layout::parts::{Cell, Choice, CompleteForm, Confirm, Form};
 use crate::problem::Problem;
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;

@@ -11,8 +11,8 @@ use comity_core::{MemberId, RecordId, Timestamp};
 use super::words::Words;
 use crate::case::incident_cell;
 use crate::language::Language;
+use crate::layout::parts::Cell;
 use crate::pages::record_page;
-use crate::parts::Cell;
 use crate::texts::fill;
 use crate::{ballot_outcome, motion};
 

@@ -3,7 +3,7 @@
 use comity_core::audit::anomaly::{AppliedRule, Rule};
 
 use crate::language::Language;
-use crate::parts::Table;
+use crate::layout::parts::Table;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

@@ -7,8 +7,8 @@ use comity_core::members::pins::{PINS, PinEvent};
 use comity_core::records::clearance::changes::ClearanceEvent;
 use comity_core::{Role, SpiffeId, Timestamp};
 
+use crate::layout::parts::{Cell, Table};
 use crate::pages::audit::{figure, rows};
-use crate::parts::{Cell, Table};
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};

@@ -8,7 +8,7 @@ use comity_core::list::BallotAnswer;
 
 use crate::consequences;
 use crate::language::Language;
-use crate::parts::{Cell, Tone};
+use crate::layout::parts::{Cell, Tone};
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

@@ -7,12 +7,12 @@ use comity_core::sharing::policy_preview::PolicyPreview;
 
 use super::group;
 use crate::language::Language;
-use crate::marking::HighestMarking;
-use crate::page::{Done, PageContent};
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::{Done, PageContent};
+use crate::layout::parts::{Cell, Fact, Table};
 use crate::pages::approvals::cautions;
 use crate::pages::partners::policy::{InForce, ensure_officer};
 use crate::pages::partners::{form, preview};
-use crate::parts::{Cell, Fact, Table};
 use crate::permission::Access;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;

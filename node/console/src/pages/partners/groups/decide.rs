@@ -5,10 +5,10 @@ use comity_client::answer::{PartyGroups, Policy};
 use comity_core::MemberId;
 
 use super::group;
-use crate::marking::HighestMarking;
-use crate::page::{Done, PageContent};
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::{Done, PageContent};
+use crate::layout::parts::{Choice, CompleteForm, Confirm, Item};
 use crate::pages::partners::policy::{InForce, ensure_officer};
-use crate::parts::{Choice, CompleteForm, Confirm, Item};
 use crate::problem::{Problem, invalid_field};
 use crate::server::request_context::RequestContext;
 use crate::signatures;

@@ -7,10 +7,10 @@ use futures::try_join;
 
 use super::group;
 use crate::act::party_names;
-use crate::marking::HighestMarking;
-use crate::page::PageContent;
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::PageContent;
+use crate::layout::parts::{Cell, Listing, Table, Tone};
 use crate::pages::partners::policy::partners_breadcrumb;
-use crate::parts::{Cell, Listing, Table, Tone};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::texts::texts;

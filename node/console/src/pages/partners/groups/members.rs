@@ -8,10 +8,10 @@ use comity_core::members::party_group::{GroupName, PartyGroup};
 
 use super::group;
 use crate::language::Language;
-use crate::marking::HighestMarking;
-use crate::page::{Done, PageContent};
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::{Done, PageContent};
+use crate::layout::parts::{Choice, CompleteForm, Confirm, FormPage, Item};
 use crate::pages::partners::policy::ensure_officer;
-use crate::parts::{Choice, CompleteForm, Confirm, FormPage, Item};
 use crate::problem::{FormError, Problem, invalid_field};
 use crate::roster;
 use crate::server::request_context::RequestContext;

@@ -7,10 +7,10 @@ use comity_core::{MemberId, Role};
 
 use super::group;
 use crate::language::Language;
-use crate::marking::HighestMarking;
-use crate::page::PageContent;
+use crate::layout::marking::HighestMarking;
+use crate::layout::page::PageContent;
+use crate::layout::parts::{Cell, Listing, Table, Tone};
 use crate::pages::partners::policy::InForce;
-use crate::parts::{Cell, Listing, Table, Tone};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};

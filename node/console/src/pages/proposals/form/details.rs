@@ -5,11 +5,11 @@ use comity_core::subjects::subject::{Craft, Programme, Subject, SubjectKind, gen
 
 use super::{addresses, documents, links};
 use crate::case::{self, source_record};
+use crate::layout::parts::Choice;
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::lines::write;
 use crate::pages::editor::reader::Reader;
 use crate::pages::editor::step::{Context, State};
-use crate::parts::Choice;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {

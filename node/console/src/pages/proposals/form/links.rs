@@ -6,12 +6,12 @@ use comity_core::subjects::subject::{Link, SourceRecord};
 
 use crate::entry_search::{self, CHOICES_MAX, entry_number};
 use crate::language::Language;
+use crate::layout::parts::{Cell, Choice, field_id};
 use crate::links::end_cell;
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::reader::Reader;
 use crate::pages::editor::step::Context;
 use crate::pages::editor::step_page::THEN;
-use crate::parts::{Cell, Choice, field_id};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::texts::{fill, texts};

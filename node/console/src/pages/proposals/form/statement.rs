@@ -5,10 +5,10 @@ use comity_core::records::proposal::{Involvement, MeasureSought, Proposal};
 
 use super::translations;
 use crate::language::Language;
+use crate::layout::parts::Choice;
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::reader::Reader;
 use crate::pages::editor::step::{Context, State};
-use crate::parts::Choice;
 use crate::texts::texts;
 
 texts! { struct Words {

@@ -235,7 +235,7 @@ mod tests {
     use askama::Template;
 
     use super::*;
-    use crate::parts::table::Tone;
+    use crate::layout::parts::table::Tone;
 
     #[derive(Template)]
     #[template(path = "parts/listing.html")]

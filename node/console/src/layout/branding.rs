@@ -8,7 +8,7 @@ use comity_client::Node;
 use comity_design::Emblem;
 
 static STYLE: LazyLock<String> =
-    LazyLock::new(|| [comity_design::STYLE, include_str!("../assets/console.css")].concat());
+    LazyLock::new(|| [comity_design::STYLE, include_str!("../../assets/console.css")].concat());
 
 /// The answer to `/console.css`.
 pub(crate) fn style() -> Response {

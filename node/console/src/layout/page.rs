@@ -6,8 +6,8 @@ use askama::Template;
 use comity_core::messages::rpc::Rpc;
 
 use crate::language::Language;
-use crate::marking::HighestMarking;
-use crate::parts::{Caution, Cell};
+use crate::layout::marking::HighestMarking;
+use crate::layout::parts::{Caution, Cell};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 

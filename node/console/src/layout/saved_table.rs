@@ -2,10 +2,10 @@
 
 use comity_core::text::csv::{guarded, row};
 
-use crate::escape::marked;
 use crate::language::Language;
-use crate::page::{File, PageContent};
-use crate::parts::{Cell, NextPage, Table};
+use crate::layout::escape::marked;
+use crate::layout::page::{File, PageContent};
+use crate::layout::parts::{Cell, NextPage, Table};
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;
 use crate::texts::fill;

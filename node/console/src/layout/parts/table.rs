@@ -9,7 +9,7 @@ use serde_json::Value;
 use super::run::Run;
 use super::words::PartWords;
 use crate::language::Language;
-use crate::marking::HighestMarking;
+use crate::layout::marking::HighestMarking;
 use crate::time_zone;
 
 /// A table with a caption: `parts/table.html`.

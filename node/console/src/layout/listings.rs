@@ -1,6 +1,6 @@
 //! Makes the lists of a page from the values after its `?`.
 
-use crate::parts::{Listing, Table};
+use crate::layout::parts::{Listing, Table};
 use crate::server::request_context::RequestContext;
 
 impl RequestContext {

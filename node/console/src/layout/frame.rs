@@ -8,10 +8,10 @@ use axum::response::{Html, IntoResponse as _, Response};
 use comity_core::Role;
 
 use crate::language::Language;
-use crate::marking::Banner;
-use crate::page::{Heading, PageContent};
+use crate::layout::marking::Banner;
+use crate::layout::page::{Heading, PageContent};
+use crate::layout::parts::{Cell, Form, field_id};
 use crate::pages;
-use crate::parts::{Cell, Form, field_id};
 use crate::problem::Problem;
 use crate::server::fields::{Fields, address};
 use crate::server::guard::CheckedRequest;
