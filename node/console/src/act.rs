@@ -11,10 +11,10 @@ use comity_core::records::document::{GrantDecision, Stance, Title};
 use comity_core::{MemberId, RecordId, RecordKind};
 
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::motion;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     dossier: "Give a dossier on {} to “{}”", "Remettre un dossier sur {} à « {} »";

@@ -4,9 +4,9 @@ use askama::Template;
 use comity_client::answer::{ApplicantCopy, ExportedRecord, ExportedVersion};
 use comity_core::sharing::release::ReleaseLevel;
 
+use crate::language::texts::{fill, texts};
 use crate::language::{Language, capitalised};
 use crate::layout::parts::{Fact, facts_of};
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     code: "en", "fr";

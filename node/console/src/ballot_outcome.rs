@@ -5,8 +5,8 @@ use comity_client::answer::{Ballot, BallotState};
 use comity_core::MemberId;
 use comity_core::list::{BallotOutcome, MootReason};
 
+use crate::language::texts::{fill, texts};
 use crate::language::{Language, capitalised};
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     adopted: "It was adopted.", "La proposition a été adoptée.";

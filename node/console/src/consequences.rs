@@ -6,8 +6,8 @@ use comity_core::MemberId;
 use comity_core::list::{BallotOutcome, Consequence};
 
 use crate::ballot_outcome;
+use crate::language::texts::{fill, texts};
 use crate::language::{Language, capitalised};
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     refused: "The rules no longer allow this. {}", "Les règles ne le permettent plus. {}";

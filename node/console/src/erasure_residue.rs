@@ -4,7 +4,7 @@ use comity_core::MemberId;
 use comity_core::personal_data::erasure::ErasureResidue;
 
 use crate::language::Language;
-use crate::texts::{fill, texts};
+use crate::language::texts::{fill, texts};
 
 texts! { pub(crate) struct Words {
     remains: "What remains", "Ce qui subsiste";

@@ -4,7 +4,7 @@ use comity_client::Coded;
 use comity_core::{Cause, FieldProblem, FieldViolation};
 
 use crate::language::Language;
-use crate::texts::{fill, texts};
+use crate::language::texts::{fill, texts};
 
 texts! { struct Words {
     invalid: "This value is invalid: {}.", "Cette valeur n’est pas valide : {}.";

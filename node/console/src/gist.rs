@@ -2,8 +2,8 @@
 
 use comity_core::subjects::subject::{Subject, SubjectKind};
 
+use crate::language::texts::{fill, texts};
 use crate::language::{Language, capitalised};
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     born: "born {}", "naissance : {}";

@@ -4,9 +4,9 @@ use comity_core::MemberId;
 use comity_core::records::document::Inquiry;
 
 use crate::case::incident_cell;
+use crate::language::texts::texts;
 use crate::language::{Language, capitalised};
 use crate::layout::parts::{Cell, Fact};
-use crate::texts::texts;
 
 texts! { pub(crate) struct Words {
     asker: "Requested by", "Demandeur";

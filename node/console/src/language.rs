@@ -1,5 +1,13 @@
 //! How each language writes names, dates and times.
 
+pub(crate) mod articles;
+pub(crate) mod colleagues;
+pub(crate) mod dates;
+pub(crate) mod read_date;
+pub(crate) mod terms;
+pub(crate) mod texts;
+pub(crate) mod time_zone;
+
 use std::collections::HashMap;
 use std::sync::LazyLock;
 
@@ -10,9 +18,8 @@ use jiff::Timestamp;
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
 
-pub use crate::texts::Language;
-use crate::texts::{fill, texts};
-use crate::time_zone;
+pub use crate::language::texts::Language;
+use crate::language::texts::{fill, texts};
 
 texts! { struct Words {
     operator: "operator", "opérateur";

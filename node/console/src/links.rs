@@ -6,10 +6,10 @@ use comity_core::subjects::subject::Link;
 
 use crate::case::{Case, dated};
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::parts::Cell;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     name_only: "no entry is linked", "aucune inscription n’est liée";

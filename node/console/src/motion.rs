@@ -5,7 +5,7 @@ use comity_core::list::{Ground, Motion};
 use comity_core::members::rule::Rule;
 
 use crate::language::Language;
-use crate::texts::{fill, texts};
+use crate::language::texts::{fill, texts};
 
 texts! { struct Words {
     list: "Designate {}", "Désigner {}";

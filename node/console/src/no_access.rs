@@ -4,8 +4,8 @@ use comity_core::MemberId;
 use comity_core::sharing::no_access::NoAccess;
 
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::parts::Tone;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     policy: "your ministry’s sharing policy does not allow it",

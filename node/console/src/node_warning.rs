@@ -5,7 +5,7 @@ use comity_core::messages::warning::{ClockEvidence, Warning};
 use comity_core::{MemberId, Timestamp};
 
 use crate::language::Language;
-use crate::texts::{fill, texts};
+use crate::language::texts::{fill, texts};
 
 texts! { struct Words {
     certificate: "The certificate of your ministry’s node {}.", "Le certificat du nœud de votre ministère {}.";

@@ -5,7 +5,7 @@ use comity_core::sharing::no_access::NoAccess;
 use comity_core::sharing::obstacle::Obstacle;
 
 use crate::language::Language;
-use crate::texts::{fill, texts};
+use crate::language::texts::{fill, texts};
 
 texts! { struct Words {
     not_originator: "Only its originator, {}, may share it.", "Le partage est réservé à son auteur, {}.";

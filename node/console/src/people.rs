@@ -10,6 +10,7 @@ use comity_client::answer::DisplayNames;
 use comity_core::Role;
 
 use crate::language::Language;
+use crate::language::texts::texts;
 use crate::layout::frame::Frame;
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
@@ -21,7 +22,6 @@ use crate::server::person::Person;
 use crate::server::request_context::{REQUEST_ID, TOKEN};
 use crate::server::secrets::FormOf;
 use crate::server::shared::Shared;
-use crate::texts::texts;
 use crate::tour_bar;
 
 texts! { struct Words {

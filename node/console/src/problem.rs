@@ -10,7 +10,7 @@ use comity_core::Violations;
 use comity_core::messages::reason::Reason;
 
 use crate::language::Language;
-use crate::texts::{fill, texts};
+use crate::language::texts::{fill, texts};
 use crate::unverified;
 
 /// The beginning of the names of fields in a document. Forms use the names without it.

@@ -6,7 +6,7 @@ use comity_core::MemberId;
 use comity_core::records::document::{ReadBody, Stance, Title};
 
 use crate::language::Language;
-use crate::texts::{fill, texts};
+use crate::language::texts::{fill, texts};
 
 texts! { struct Words {
     question: "a question about {}", "une question sur {}";

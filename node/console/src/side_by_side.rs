@@ -10,11 +10,11 @@ use comity_core::text::word_runs::between_spaces;
 use comity_core::values::edtf::DateRange;
 
 use crate::case::{self, Case, source_record, subject_facts};
+use crate::language::texts::{fill, texts};
 use crate::language::{Language, plain};
 use crate::layout::parts::{Cell, Fact, Run, Tone};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { pub(crate) struct Words {
     legend: "In the fields that identify the subject, words that the other record lacks are highlighted.",

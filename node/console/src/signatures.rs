@@ -6,11 +6,11 @@ use comity_client::signing::{self, SigningKeyFile, ToSign};
 use comity_core::list::Command;
 use comity_core::signatures::dsse::EnvelopeSignature;
 
+use crate::language::texts::{fill, texts};
 use crate::layout::page::Done;
 use crate::pages::approvals::cautions::{marking, of_approval_in_full};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     waits: "Requested: {}. It now awaits a colleague’s approval.", "Demande enregistrée : {}. Elle attend maintenant l’approbation d’un collègue.";

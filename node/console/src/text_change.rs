@@ -9,8 +9,8 @@ use comity_core::text::sentences::sentences;
 
 use crate::case::{self, Case};
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Change, Row};
-use crate::texts::{fill, texts};
 
 texts! { pub(crate) struct Words {
     stays: "Stays, from a merged entry", "Maintenu, car repris d’une inscription fusionnée";

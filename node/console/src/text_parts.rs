@@ -3,7 +3,7 @@
 use comity_core::records::proposal::lost::Parts;
 
 use crate::language::Language;
-use crate::texts::texts;
+use crate::language::texts::texts;
 
 texts! { struct Words {
     nothing: "nothing", "néant";

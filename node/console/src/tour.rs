@@ -8,6 +8,7 @@ use axum::response::{IntoResponse as _, Redirect, Response};
 use comity_core::Role;
 use comity_core::subjects::attack;
 
+use crate::language::texts::texts;
 use crate::layout::frame::{Frame, TOUR};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
@@ -17,7 +18,6 @@ use crate::server::guard::CheckedRequest;
 use crate::server::request_context::{REQUEST_ID, TOKEN};
 use crate::server::secrets::FormOf;
 use crate::server::shared::Shared;
-use crate::texts::texts;
 use crate::tour_stops::{Arrival, BankResult, Detour, Scene, TourRequest};
 
 texts! { struct Words {

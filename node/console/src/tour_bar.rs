@@ -3,8 +3,8 @@
 //! INVARIANT: it has only fixed words, and so tells no state anything that its own node does not.
 
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::parts::Form;
-use crate::texts::{fill, texts};
 use crate::tour_stops::{Arrival, Detour, Scene};
 
 texts! { struct Words {

@@ -4,7 +4,7 @@ use comity_client::answer::{InvalidPublication, WrongBallot};
 use comity_client::{InvalidTabled, NotTabled};
 
 use crate::language::Language;
-use crate::texts::{fill, texts};
+use crate::language::texts::{fill, texts};
 
 texts! { struct Words {
     other_description: "the node’s description of the ballot does not match its id", "la description du scrutin par le nœud ne correspond pas à son identifiant";

@@ -192,7 +192,7 @@ mod tests {
     #[test]
     fn the_site_has_the_terms_of_the_console() {
         let mut different = Vec::new();
-        for line in include_str!("../../../../node/console/src/terms.tsv").lines() {
+        for line in include_str!("../../../../node/console/src/language/terms.tsv").lines() {
             let [group, code, english, french] = Vec::from_iter(line.split('\t'))[..] else { panic!("{line}") };
             let differs = |language: Language, theirs: &str| {
                 language.known_term(group, code).is_some_and(|ours| ours.to_lowercase() != theirs.to_lowercase())

@@ -5,7 +5,7 @@ use comity_core::KeyId;
 use comity_core::list::Command;
 
 use crate::language::Language;
-use crate::texts::{fill, texts};
+use crate::language::texts::{fill, texts};
 
 texts! { struct Words {
     rotate: "From now on: {}", "Désormais : {}";

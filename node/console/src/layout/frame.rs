@@ -8,6 +8,7 @@ use axum::response::{Html, IntoResponse as _, Response};
 use comity_core::Role;
 
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::Banner;
 use crate::layout::page::{Heading, PageContent};
 use crate::layout::parts::{Cell, Form, field_id};
@@ -19,7 +20,6 @@ use crate::server::person::Person;
 use crate::server::request_context::{RequestContext, is_within};
 use crate::server::secrets::FormOf;
 use crate::server::shared::Shared;
-use crate::texts::{fill, texts};
 use crate::tour_bar::Bar;
 use crate::tour_stops::Arrival;
 

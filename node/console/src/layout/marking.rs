@@ -7,7 +7,7 @@ use comity_core::approvals::action::{ActKind, BatchKind};
 use comity_core::records::marking::{Caveat, Handling, Marking, Tier};
 use serde_json::Value;
 
-use crate::texts::{Language, texts};
+use crate::language::texts::{Language, texts};
 
 texts! { pub(crate) struct Words {
     highest: "Highest marking on this page:", "Marquage le plus élevé de cette page :";

@@ -3,12 +3,12 @@
 use comity_core::text::csv::{guarded, row};
 
 use crate::language::Language;
+use crate::language::texts::fill;
 use crate::layout::escape::marked;
 use crate::layout::page::{File, PageContent};
 use crate::layout::parts::{Cell, NextPage, Table};
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;
-use crate::texts::fill;
 
 /// With these bytes at the beginning, spreadsheets read the file as UTF-8.
 const MARK: &str = "\u{FEFF}";

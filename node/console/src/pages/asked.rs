@@ -11,12 +11,12 @@ use jiff::{SignedDuration, Timestamp};
 use super::approvals::outcome;
 use super::approvals::status::{cause_of_lapse, state};
 use crate::language::Language;
+use crate::language::texts::texts;
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Cell, Table};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::texts;
 
 texts! { struct Words {
     title: "Pending and unsuccessful approvals", "Approbations en attente ou sans suite";

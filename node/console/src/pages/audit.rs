@@ -20,12 +20,12 @@ use comity_core::messages::rpc::Rpc;
 
 use self::question::Kind;
 use crate::language::Language;
+use crate::language::texts::texts;
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Page, PageContent};
 use crate::layout::parts::{Cell, Fact};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::texts;
 
 /// The call that reads the answers.
 const READ: &str = "AuditService/WatchAccessRecords";

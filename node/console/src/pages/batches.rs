@@ -15,12 +15,12 @@ use comity_core::messages::rpc::Rpc;
 
 use self::entries::Purpose;
 use self::selection::Selection;
+use crate::language::texts::texts;
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, Page, PageContent};
 use crate::layout::parts::Cell;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::texts;
 
 texts! { struct Words {
     title: "Batches", "Lots";

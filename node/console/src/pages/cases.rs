@@ -25,6 +25,7 @@ use super::case_part::CasePart;
 use super::proposals::show::Setting;
 use super::{list, proposals, review_reasons, tasks};
 use crate::case::Case;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Page, PageContent};
 use crate::layout::parts::{Actions, Cell, Event, Stages, Table};
@@ -32,7 +33,6 @@ use crate::links::name_links;
 use crate::motion::kind_of;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 pub(super) const PAGES: &[Page] = &[
     Page {

@@ -10,14 +10,14 @@ use jiff::civil::Time;
 
 use super::editor::reader::Reader;
 use super::record_page::own_evidence;
+use crate::language::texts::{fill, texts};
+use crate::language::time_zone;
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, Page, PageContent};
 use crate::layout::parts::{Cell, Choice, CompleteForm, Confirm, Item, Table};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;
-use crate::texts::{fill, texts};
-use crate::time_zone;
 
 texts! { struct Words {
     title: "Chain of custody", "Chaîne de conservation";

@@ -4,12 +4,12 @@ use askama::Template;
 use comity_core::messages::rpc::Rpc;
 use comity_core::records::marking::Tier;
 
+use crate::language::texts::texts;
 use crate::layout::marking::{self, HighestMarking};
 use crate::layout::page::{Page, PageContent};
 use crate::layout::parts::{Cell, Fact};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::texts;
 
 pub(super) const PAGES: &[Page] = &[Page {
     path: "/help",

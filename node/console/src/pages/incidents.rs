@@ -11,12 +11,12 @@ use comity_core::records::document::Incident;
 use comity_core::{RecordKind, Role};
 
 use super::editor::step::Draft as _;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Page, PageContent};
 use crate::layout::parts::{Cell, Listing, Table};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     intro: "An incident records an attack: when and where it happened, the agent used, and who has been found responsible. It can be shared with partners and cited in proposals.", "Une fiche d’incident décrit une attaque : sa date, son lieu, l’agent employé et les responsabilités établies. Elle peut être partagée avec des partenaires et citée dans des propositions.";

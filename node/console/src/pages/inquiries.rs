@@ -13,6 +13,7 @@ use self::words::Words;
 use super::proposals::share;
 use super::record_page::{self, RecordPage, page_of};
 use crate::inquiry_facts::inquiry_facts;
+use crate::language::texts::fill;
 use crate::language::{Language, capitalised};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Page, PageContent};
@@ -20,7 +21,6 @@ use crate::layout::parts::{Cell, Fact, Table, Tone};
 use crate::problem::Problem;
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;
-use crate::texts::fill;
 
 pub(super) const PAGES: &[Page] = &[
     Page {

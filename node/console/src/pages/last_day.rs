@@ -4,10 +4,10 @@ use jiff::tz::TimeZone;
 use jiff::{SignedDuration, Timestamp};
 
 use crate::language::Language;
+use crate::language::texts::texts;
+use crate::language::time_zone;
 use crate::layout::parts::Field;
 use crate::server::request_context::RequestContext;
-use crate::texts::texts;
-use crate::time_zone;
 
 texts! { struct Words {
     label: "Last day of access (optional)", "Dernier jour d’accès (facultatif)";

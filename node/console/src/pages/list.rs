@@ -25,13 +25,13 @@ pub(super) use self::entry::breadcrumbs;
 use self::entry::{name, status};
 use self::words::Words;
 use crate::entry_search;
+use crate::language::texts::fill;
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Page, PageContent};
 use crate::layout::parts::{Cell, Listing, NextPage, Search, Table};
 use crate::problem::Problem;
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;
-use crate::texts::fill;
 
 /// How many entries are fetched while the list is neither sorted nor filtered. A longer list is shown in parts.
 const PART: usize = 1_000;

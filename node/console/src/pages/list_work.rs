@@ -7,10 +7,10 @@ use comity_core::Role;
 use comity_core::subjects::subject::SourceRecord;
 
 use crate::language::Language;
+use crate::language::texts::texts;
 use crate::layout::parts::{Cell, Listing};
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;
-use crate::texts::texts;
 
 texts! { pub(super) struct Sections {
     lists: "Official lists", "Listes officielles";

@@ -6,12 +6,12 @@ use comity_core::messages::rpc::Rpc;
 use super::list_work::{GAPS_PATH, LISTS_PATH, MATCHES_PATH, SCOPE_PATH};
 use super::navigation::{SUBJECTS, is_in_header};
 use crate::language::Language;
+use crate::language::texts::texts;
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Page, PageContent};
 use crate::layout::parts::Cell;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::texts;
 
 pub(super) const PAGES: &[Page] = &[Page {
     path: "/more",

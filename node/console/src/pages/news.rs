@@ -9,12 +9,12 @@ use comity_core::messages::rpc::Rpc;
 use comity_core::values::code::{Code as _, RawCode};
 use comity_core::{RecordKind, Role};
 
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Page, PageContent};
 use crate::layout::parts::{Cell, Listing, Table};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 pub(super) const PAGES: &[Page] = &[Page {
     path: "/news",

@@ -6,6 +6,7 @@ use comity_core::list::EntryId;
 use comity_core::messages::rpc::Rpc;
 
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Page, PageContent};
 use crate::layout::parts::{Cell, Table, Tone};
@@ -13,7 +14,6 @@ use crate::pages::list_work::{LISTS_PATH, ListingsPage, Sections};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::side_by_side::changes;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     intro: "Your administrator imports these lists. An import never changes the agreed list: what you have to do \

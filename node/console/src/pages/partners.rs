@@ -20,13 +20,13 @@ use futures::try_join;
 use self::confirm::Unconfirmed;
 pub(super) use self::describe::sees;
 use self::policy::InForce;
+use crate::language::texts::texts;
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Page, PageContent};
 use crate::layout::parts::{Cell, Listing, Table, Tone};
 use crate::problem::Problem;
 use crate::roster;
 use crate::server::request_context::RequestContext;
-use crate::texts::texts;
 
 pub(super) const PAGES: &[Page] = &[
     Page {

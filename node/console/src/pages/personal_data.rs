@@ -12,12 +12,12 @@ use comity_core::{RecordKind, Role};
 
 use super::record_page;
 use crate::language::capitalised;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, Page, PageContent};
 use crate::layout::parts::{Cell, Form, Item, Table};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 const ROWS_MAX: usize = 1_000;
 

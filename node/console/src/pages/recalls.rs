@@ -8,13 +8,13 @@ use comity_core::messages::rpc::Rpc;
 use comity_core::{RecordId, Role};
 
 use super::record_page::{self, RecordPage};
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Page, PageContent};
 use crate::layout::parts::{Cell, Fact, Table};
 use crate::problem::Problem;
 use crate::roster;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 pub(super) const PAGES: &[Page] = &[
     Page {

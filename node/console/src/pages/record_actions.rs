@@ -15,10 +15,10 @@ use comity_core::messages::rpc::Rpc;
 use comity_core::records::document::IntendedUse;
 use comity_core::records::marking::Handling;
 
+use crate::language::texts::texts;
 use crate::layout::page::Page;
 use crate::layout::parts::Cell;
 use crate::server::request_context::RequestContext;
-use crate::texts::texts;
 
 pub(super) const PAGES: &[Page] = &[
     Page {

@@ -5,13 +5,13 @@ use comity_client::answer::{Record, Titles};
 use comity_core::records::document::{Document, Evidence};
 use comity_core::{RecordId, RecordKind, Role};
 
+use crate::language::texts::texts;
 use crate::language::{Language, capitalised};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Cell, CompleteForm, Fact, Item, Listing};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::texts;
 
 texts! { pub(super) struct Words {
     record: "Record", "Document";

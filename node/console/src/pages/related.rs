@@ -8,9 +8,9 @@ use comity_core::{RecordId, RecordKind};
 
 use super::record_page::page_of;
 use crate::language::Language;
+use crate::language::texts::texts;
 use crate::layout::parts::{Cell, Table, Tone};
 use crate::server::request_context::RequestContext;
-use crate::texts::texts;
 
 texts! { pub(super) struct Words {
     evidence: "Evidence", "Preuves";

@@ -7,12 +7,12 @@ use comity_core::messages::rpc::Rpc;
 
 use self::status::Releases;
 use super::record_page::{self, RecordPage, name_of};
+use crate::language::texts::texts;
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Page, PageContent};
 use crate::layout::parts::{Cell, Table};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::texts;
 
 pub(super) const PAGES: &[Page] = &[
     Page {

@@ -14,12 +14,12 @@ pub(super) use self::show::facts;
 use self::status::Names;
 pub(super) use self::status::{NotSent, due_cell, status_cell};
 pub(super) use self::words::Words;
+use crate::language::texts::fill;
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Page, PageContent};
 use crate::layout::parts::{Cell, Listing, Table};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::fill;
 
 pub(super) const PAGES: &[Page] = &[
     Page {

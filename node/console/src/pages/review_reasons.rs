@@ -8,12 +8,12 @@ use comity_core::{Role, Tier};
 
 use super::editor::marking::TIER;
 use super::record_page::{self, address_of};
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, Page, PageContent};
 use crate::layout::parts::{Cell, Choice, CompleteForm, Confirm, Fact, FormPage, Item};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 use crate::{erasure_residue, signatures};
 
 pub(super) const PAGES: &[Page] = &[Page {

@@ -10,13 +10,13 @@ use comity_core::subjects::subject::Programme;
 
 use crate::case::source_record;
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, Page, PageContent};
 use crate::layout::parts::{Cell, Choice, Choices, CompleteForm, Confirm, Item, Table};
 use crate::pages::list_work::{SCOPE_PATH, Sections, neighbours};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     intro: "Tick the sanctions programmes that concern the coalition. Each of their subjects that the agreed list \

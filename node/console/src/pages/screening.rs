@@ -10,12 +10,12 @@ use comity_core::subjects::subject::typed_number::plain_digits;
 use comity_names::Customer;
 
 use super::editor::lines;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, Page, PageContent};
 use crate::layout::parts::{Choice, Form, Item, Table};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 pub(super) const PAGES: &[Page] = &[Page {
     path: "/screening",

@@ -16,6 +16,7 @@ use comity_names::NameSearch;
 use super::list::entry;
 use super::record_page::address_of;
 use crate::entry_search;
+use crate::language::texts::{fill, texts};
 use crate::language::{Language, capitalised};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, Page, PageContent};
@@ -23,7 +24,6 @@ use crate::layout::parts::{Cell, Search, Table};
 use crate::problem::Problem;
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 pub(super) const PAGES: &[Page] = &[Page {
     path: PATH,

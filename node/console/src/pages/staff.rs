@@ -12,13 +12,13 @@ use comity_core::messages::rpc::Rpc;
 use comity_core::records::clearance::Person;
 
 use self::table::StaffTable;
+use crate::language::texts::texts;
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Page, PageContent};
 use crate::layout::parts::{Cell, Fact, Listing, Table};
 use crate::problem::Problem;
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;
-use crate::texts::texts;
 
 const APPLY: &Rpc = Rpc::named("PolicyService/ApplyPeople");
 

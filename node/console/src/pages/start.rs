@@ -10,12 +10,12 @@ use super::asked::Asked;
 use super::news::Headlines;
 use super::partners::confirm::Unconfirmed;
 use super::tasks::{self, TaskTable};
+use crate::language::texts::{fill, texts};
 use crate::layout::page::{Page, PageContent};
 use crate::layout::parts::{Cell, Table};
 use crate::node_warning;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 pub(super) const PAGES: &[Page] = &[Page {
     path: "/",

@@ -12,14 +12,14 @@ use jiff::Timestamp;
 use jiff::tz::TimeZone;
 
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
+use crate::language::time_zone;
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Page, PageContent};
 use crate::layout::parts::{Cell, CompleteForm, Item, NextPage, Table};
 use crate::problem::Problem;
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
-use crate::time_zone;
 
 pub(super) const PAGES: &[Page] = &[Page {
     path: "/tasks",

@@ -3,8 +3,8 @@
 use comity_core::{MemberId, Timestamp};
 
 use super::{Access, Records};
+use crate::language::texts::{fill, texts};
 use crate::language::{Language, capitalised};
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     proposals: "our proposals", "nos propositions";

@@ -89,7 +89,7 @@ impl Console {
 /// # Errors
 /// There are no random bytes.
 pub fn pages_for_node(hosts: Vec<String>, zone: jiff::tz::TimeZone, emblem: Emblem) -> io::Result<Router> {
-    crate::time_zone::configure(zone);
+    crate::language::time_zone::configure(zone);
     Ok(guard::around(routes::on_node(), &Arc::new(Shared::new(Mode::Node { hosts }, Vec::new(), emblem)?)))
 }
 

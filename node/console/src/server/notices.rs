@@ -6,9 +6,9 @@ use axum::response::{Html, IntoResponse as _, Response};
 use comity_core::values::canonical::Hex32;
 
 use crate::language::Language;
+use crate::language::texts::texts;
 use crate::server::admission::NotAdmitted;
 use crate::server::fields::{Fields, address};
-use crate::texts::texts;
 
 texts! { pub(crate) struct Words {
     foreign: "This request did not come from the console", "Cette demande ne provient pas de la console";

@@ -2,7 +2,7 @@
 
 use super::table::Cell;
 use crate::language::Language;
-use crate::texts::texts;
+use crate::language::texts::texts;
 
 texts! { pub(crate) struct Words {
     title: "Other actions", "Autres actions";

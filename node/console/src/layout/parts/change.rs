@@ -4,8 +4,8 @@ use comity_client::changes::Difference;
 
 use super::run::Run;
 use crate::language::Language;
+use crate::language::texts::texts;
 use crate::permission::Access;
-use crate::texts::texts;
 
 texts! { pub(crate) struct Words {
     field: "Field", "Champ";

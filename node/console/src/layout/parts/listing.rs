@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 
 use super::sort_key::SortKeys;
 use super::table::{Cell, Table};
+use crate::language::texts::{fill, texts};
 use crate::language::{Language, plain};
 use crate::server::fields::{Fields, address};
-use crate::texts::{fill, texts};
 
 texts! { pub(crate) struct Words {
     filter: "Filter this list", "Filtrer cette liste";

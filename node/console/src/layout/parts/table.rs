@@ -9,8 +9,8 @@ use serde_json::Value;
 use super::run::Run;
 use super::words::PartWords;
 use crate::language::Language;
+use crate::language::time_zone;
 use crate::layout::marking::HighestMarking;
-use crate::time_zone;
 
 /// A table with a caption: `parts/table.html`.
 #[derive(Debug)]

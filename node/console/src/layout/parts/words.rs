@@ -1,6 +1,6 @@
 //! Texts that several parts have.
 
-use crate::texts::texts;
+use crate::language::texts::texts;
 
 texts! { pub(crate) struct PartWords {
     error: "Error:", "Erreur :";

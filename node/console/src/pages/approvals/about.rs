@@ -6,10 +6,10 @@ use comity_core::{RecordId, RecordKind};
 
 use super::outcome;
 use super::status::state;
+use crate::language::texts::texts;
+use crate::language::time_zone;
 use crate::layout::parts::{Cell, Fact};
 use crate::server::request_context::RequestContext;
-use crate::texts::texts;
-use crate::time_zone;
 
 texts! { struct Words {
     until: "Decision due by", "Décision attendue avant le";

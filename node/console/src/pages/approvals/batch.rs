@@ -12,6 +12,7 @@ use super::items::{self, can_strike, has_ended};
 use super::measures::MeasureColumns;
 use super::{cautions, item_words, names};
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Cell, Fact, Item, Listing, Table};
@@ -19,7 +20,6 @@ use crate::pages::review_reasons;
 use crate::problem::Problem;
 use crate::reviews::Review;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     summary: "Summary", "Résumé";

@@ -6,10 +6,10 @@ use comity_core::approvals::approval::ApprovalId;
 
 use super::endings;
 use crate::batch_signatures;
+use crate::language::texts::{fill, texts};
 use crate::problem::Problem;
 use crate::reviews::Review;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     other_strikes: "The items struck out differ from those that this page showed. Nothing was done: read it again below.", "Les éléments écartés ne sont pas ceux que cette page affichait. Rien n’a été exécuté : relisez ci-dessous.";

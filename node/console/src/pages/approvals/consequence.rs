@@ -8,7 +8,7 @@ use comity_core::approvals::approval::Details;
 use comity_core::sharing::release_preview::ReleasePreview;
 
 use crate::language::Language;
-use crate::texts::{fill, texts};
+use crate::language::texts::{fill, texts};
 
 texts! { struct Words {
     dossier: "if you approve, your colleague can export this dossier and hand it to the authority. No sharing policy applies, and it cannot be recalled.", "si vous approuvez, votre collègue peut exporter ce dossier et le remettre à l’autorité. Aucune politique de partage ne s’applique, et il ne pourra pas être rappelé.";

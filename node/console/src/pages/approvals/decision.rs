@@ -9,9 +9,9 @@ use super::decide::WITHDRAW;
 use super::{consequence, endings};
 use crate::consequences;
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Choice, CompleteForm, Confirm};
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     decision: "Your decision", "Votre décision";

@@ -7,8 +7,8 @@ use comity_core::{Marking, MemberId, RecordId, RecordKind};
 use super::withheld::{self, Sent};
 use crate::inquiry_facts::inquiry_facts;
 use crate::language::Language;
+use crate::language::texts::texts;
 use crate::layout::parts::{Cell, Fact, facts_of};
-use crate::texts::texts;
 
 texts! { struct Words {
     what: "Purpose", "Objet";

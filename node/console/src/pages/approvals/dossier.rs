@@ -7,8 +7,8 @@ use comity_core::sharing::dossier::{Selection, WhyOmitted};
 use comity_core::{RecordId, RecordKind};
 
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Fact, Table, Tone};
-use crate::texts::{fill, texts};
 
 texts! { pub(in crate::pages) struct Words {
     authority: "Authority", "Autorité destinataire";

@@ -2,9 +2,9 @@
 
 use comity_client::answer::Approval;
 
+use crate::language::texts::texts;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::texts;
 
 /// The hidden field that says how many ballots the approval was shown to end.
 pub(super) const FIELD: &str = "endings";

@@ -7,8 +7,8 @@ use comity_core::list::{BallotId, EntryId};
 
 use super::outcome;
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Tone};
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     name: "Item {}: {}", "Élément {} : {}";

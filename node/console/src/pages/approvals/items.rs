@@ -11,13 +11,13 @@ use comity_core::list::EntryId;
 use super::content::{Content, Source};
 use super::{cautions, item_words};
 use crate::consequences;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Caution, Cell, Form, NextPage};
 use crate::links::name_links;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 use crate::translations;
 
 texts! { struct Words {

@@ -6,10 +6,10 @@ use comity_client::answer::{Approval, Entry};
 use comity_core::approvals::action::{Action, CommandAction};
 use comity_core::subjects::subject::Slug;
 
+use crate::language::texts::{fill, texts};
 use crate::layout::parts::Cell;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     act: "Legal act", "Acte juridique";

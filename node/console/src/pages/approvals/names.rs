@@ -5,9 +5,9 @@ use comity_core::approvals::approval::ApprovalId;
 
 use super::measures::MeasureColumns;
 use super::{cautions, item_words, items};
+use crate::language::texts::texts;
 use crate::layout::parts::{Cell, Table, Tone};
 use crate::server::request_context::RequestContext;
-use crate::texts::texts;
 
 texts! { struct Words {
     caption: "All items, starting with those that need attention", "Tous les éléments, d’abord ceux qui demandent votre attention";

@@ -9,7 +9,7 @@ use comity_core::{MemberId, RecordId};
 
 use crate::ballot_outcome;
 use crate::language::Language;
-use crate::texts::{fill, texts};
+use crate::language::texts::{fill, texts};
 
 texts! { struct Words {
     dossier: "The requester can download it within 14 days, under More, Dossiers for prosecutors.",

@@ -6,8 +6,8 @@ use comity_core::sharing::policy_preview::PolicyPreview;
 
 use crate::act::party_names;
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Fact, Table};
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     group: "Group {}", "Groupe {}";

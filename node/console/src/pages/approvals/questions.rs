@@ -5,12 +5,12 @@ use comity_core::RecordKind;
 use comity_core::approvals::action::{Action, RecordAction};
 use comity_core::records::document::LinkTarget;
 
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::parts::{Cell, Fact};
 use crate::pages::related;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     title: "What partners had written", "Ce que les partenaires avaient écrit";

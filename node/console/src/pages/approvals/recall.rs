@@ -6,11 +6,11 @@ use comity_core::approvals::approval::Details;
 
 use crate::erasure_residue;
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Fact};
 use crate::pages::record_page::{address_of, name_of};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     dossiers: "Authorities that you must inform yourselves: it is in a dossier for them", "Autorités à informer vous-mêmes : il figure dans un dossier qui leur est destiné";

@@ -11,6 +11,7 @@ use super::decision::{Decision, Offer};
 use super::widening::Widening;
 use super::{batch, dossier, policies, questions, recall};
 use crate::consequences;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Cell, Fact, Item, NextPage, Table};
@@ -19,7 +20,6 @@ use crate::pages::{requests, review_reasons};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::side_by_side::SideBySide;
-use crate::texts::{fill, texts};
 use crate::translations;
 
 texts! { struct Words {

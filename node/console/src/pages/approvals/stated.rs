@@ -8,8 +8,8 @@ use comity_core::records::document::{GrantDecision, Purpose};
 use comity_core::values::edtf::PartialDate;
 
 use crate::language::Language;
+use crate::language::texts::texts;
 use crate::layout::parts::Fact;
-use crate::texts::texts;
 
 texts! { struct Words {
     no_end: "No end: it lasts until somebody takes it back", "Sans échéance : il dure tant que personne ne le reprend";

@@ -10,6 +10,7 @@ use comity_core::{MemberId, RecordId};
 
 use crate::act::party_names;
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::parts::{Cell, Change, Listing, Row, Table, Tone};
 use crate::pages::partners;
@@ -17,7 +18,6 @@ use crate::pages::record_page::name_of;
 use crate::permission::Access;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { pub(super) struct Words {
     widens: "What this policy widens", "Ce que cette politique élargit";

@@ -7,8 +7,8 @@ use comity_core::sharing::release_preview::ReleasePreview;
 use comity_core::{MemberId, RecordId};
 
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::parts::Fact;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     not_sent: "Stays behind: not sent {}.", "Reste chez vous : pas de transmission {}.";

@@ -1,6 +1,6 @@
 //! The texts that several pages about approvals share.
 
-use crate::texts::texts;
+use crate::language::texts::texts;
 
 texts! { pub(super) struct Words {
     title: "Approvals", "Approbations";

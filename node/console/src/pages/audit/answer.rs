@@ -13,13 +13,13 @@ use super::readers::Reader;
 use super::rows::{self, Names};
 use super::unverified;
 use crate::language::capitalised;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Cell, Form, Item, Listing, Table};
 use crate::problem::Problem;
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 /// The most records whose titles one answer reads.
 const TITLES_MAX: usize = 2_000;

@@ -10,11 +10,11 @@ use comity_client::log_proof::Tampering;
 
 use super::progress;
 use super::proof::{Proof, facts};
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     title: "Integrity of the access log", "Intégrité du journal des accès";

@@ -7,10 +7,10 @@ use jiff::civil::Date;
 use jiff::{SignedDuration, Timestamp};
 
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
+use crate::language::time_zone;
 use crate::problem::Problem;
 use crate::server::fields::Fields;
-use crate::texts::{fill, texts};
-use crate::time_zone;
 
 texts! { struct Words {
     unknown: "Enter a day, a month or a quarter, such as 1 December 2026, December 2026 or Q4 2026.",

@@ -9,13 +9,13 @@ use comity_client::Node;
 use comity_client::log_trust::NotProven;
 
 use super::unverified::not_proven;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::problem::Problem;
 use crate::server::fields::address;
 use crate::server::log_readings::{LogReadings, Progress, State};
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 /// The field with the id of a reading.
 pub(super) const READING: &str = "reading";

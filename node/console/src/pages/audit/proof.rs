@@ -8,10 +8,10 @@ use jiff::Timestamp;
 use super::question::Question;
 use super::unverified::not_proven;
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Fact};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     proven: "These results have been verified", "Ces résultats ont été vérifiés";

@@ -15,14 +15,14 @@ use comity_core::{MemberId, RecordId, Role, SpiffeId};
 use super::period::Period;
 use super::{figure, readers};
 use crate::language::Language;
+use crate::language::texts::texts;
+use crate::language::time_zone;
 use crate::layout::page::Done;
 use crate::layout::parts::{Choice, Item};
 use crate::problem::Problem;
 use crate::roster;
 use crate::server::fields::{Fields, address};
 use crate::server::request_context::RequestContext;
-use crate::texts::texts;
-use crate::time_zone;
 
 texts! { struct Words {
     records: "Who has seen a record?", "Qui a vu un document ?";

@@ -13,12 +13,12 @@ use jiff::SignedDuration;
 use super::question::{self, Kind, Question};
 use super::readers::OPENINGS;
 use super::{rows, unverified};
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Cell, Form, Item, Listing, Table};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 /// The most records on the page.
 const SHOWN_MAX: usize = 2_000;

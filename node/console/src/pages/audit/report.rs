@@ -18,13 +18,13 @@ use super::period::Period;
 use super::progress::{self, READING};
 use super::proof::Proof;
 use crate::language::capitalised;
+use crate::language::texts::{fill, texts};
+use crate::language::time_zone;
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{CompleteForm, Confirm, Fact, Item, Table};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
-use crate::time_zone;
 
 /// The hidden field with what is signed off.
 const REVIEW: &str = "review";

@@ -12,11 +12,11 @@ use comity_core::{RecordId, Role, SpiffeId};
 use super::question::{Kind, whole_id};
 use super::readers::Reader;
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
+use crate::language::time_zone;
 use crate::layout::parts::{Cell, Table, Tone};
 use crate::motion::kind_name;
 use crate::server::fields::address;
-use crate::texts::{fill, texts};
-use crate::time_zone;
 
 texts! { struct Words {
     most: "The most that they saw", "Ce qui a été vu de plus complet";

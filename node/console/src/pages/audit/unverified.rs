@@ -6,8 +6,8 @@ use comity_client::heads::{UnverifiedHeads, WrongSignatures};
 use comity_client::log_trust::NotProven;
 
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::problem::Problem;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     truncated: "the answer is incomplete", "la réponse est incomplète";

@@ -10,12 +10,12 @@ use super::position::choice_name;
 use super::question::Question;
 use crate::consequences;
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::page::Done;
 use crate::layout::parts::{Choice, CompleteForm, Confirm};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     title: "Answer on behalf {}", "Répondre au nom {}";

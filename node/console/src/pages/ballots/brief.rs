@@ -16,6 +16,7 @@ use super::show::{rule, what_is_next};
 use super::{answer, brief_subject, names, next, position};
 use crate::case::translation_label;
 use crate::gist::{self, Excerpt};
+use crate::language::texts::{fill, texts};
 use crate::language::{Language, plain};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
@@ -24,7 +25,6 @@ use crate::pages::approvals::cautions::cautions;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::text_change::{self, TextChange};
-use crate::texts::{fill, texts};
 use crate::translations;
 
 texts! { struct Words {

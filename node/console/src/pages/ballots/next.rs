@@ -7,7 +7,7 @@ use comity_core::list::BallotOutcome;
 use super::question::Question;
 use crate::ballot_outcome;
 use crate::language::Language;
-use crate::texts::{fill, texts};
+use crate::language::texts::{fill, texts};
 
 texts! { struct Words {
     rejected: "It was not adopted.", "La proposition n’a pas été adoptée.";

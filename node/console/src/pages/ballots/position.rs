@@ -5,9 +5,9 @@ use comity_core::MemberId;
 use comity_core::list::{BallotOutcome, Choice};
 
 use crate::language::Language;
+use crate::language::texts::texts;
 use crate::layout::parts::{Cell, Tone};
 use crate::server::request_context::RequestContext;
-use crate::texts::texts;
 
 texts! { struct Words {
     yes: "Yes", "Oui";

@@ -4,7 +4,7 @@ use comity_client::answer::{Ballot, BallotKind};
 use comity_core::list::{Choice, Ground};
 
 use crate::language::Language;
-use crate::texts::texts;
+use crate::language::texts::texts;
 
 texts! { struct Words {
     former: "This entry has already left the list, and no answer puts it back.",

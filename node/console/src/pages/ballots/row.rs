@@ -5,9 +5,9 @@ use comity_client::answer::Ballot;
 use super::words::{Words, title};
 use super::{next, position};
 use crate::language::Language;
+use crate::language::texts::fill;
 use crate::layout::parts::Cell;
 use crate::server::request_context::RequestContext;
-use crate::texts::fill;
 
 pub(super) fn columns(language: Language) -> [&'static str; 5] {
     let words = Words::of(language);

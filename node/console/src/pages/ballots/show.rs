@@ -13,6 +13,7 @@ use super::{names, next, position};
 use crate::case::Case;
 use crate::consequences;
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Cell, Change, Event, Fact, Item, Listing, Table, Tone, facts_of};
 use crate::links::name_links;
@@ -21,7 +22,6 @@ use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::side_by_side::SideBySide;
 use crate::text_change::TextChange;
-use crate::texts::{fill, texts};
 use crate::translations;
 
 texts! { struct Words {

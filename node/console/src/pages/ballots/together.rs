@@ -9,12 +9,12 @@ use super::open::{groups, open_ballots};
 use super::read::read;
 use super::{position, row};
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Cell, Listing, Table, Tone};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     title: "Ballots tabled together", "Scrutins déposés ensemble";

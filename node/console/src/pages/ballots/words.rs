@@ -3,8 +3,8 @@
 use comity_client::answer::{Ballot, BallotKind};
 
 use crate::language::Language;
+use crate::language::texts::texts;
 use crate::motion::{kind_of, unnamed};
-use crate::texts::texts;
 
 texts! { pub(super) struct Words {
     title: "Ballots", "Scrutins";

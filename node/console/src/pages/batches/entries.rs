@@ -11,6 +11,7 @@ use comity_core::list::{Command, EntryId, Ground};
 use super::report;
 use super::selection::{Check, Choose, IDS, Selection, pending, pending_tag};
 use crate::language::Language;
+use crate::language::texts::texts;
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, Choice, Confirm, Table, Tone};
@@ -20,7 +21,6 @@ use crate::pages::gaps::found as gaps;
 use crate::pages::review_reasons;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::texts;
 
 texts! { struct Words {
     review: "Record the review of several entries", "Consigner le réexamen de plusieurs inscriptions";

@@ -10,13 +10,13 @@ use comity_core::list::{Command, EntryId, Measure};
 use super::report;
 use super::selection::{Check, Choose, IDS, Selection, pending, pending_tag};
 use crate::language::Language;
+use crate::language::texts::texts;
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, Confirm, Table, Tone};
 use crate::pages::list::attach;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::texts;
 
 texts! { struct Words {
     title: "Add a measure to several entries", "Ajouter une mesure à plusieurs inscriptions";

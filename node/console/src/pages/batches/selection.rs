@@ -8,11 +8,11 @@ use comity_core::approvals::action::BatchAction;
 use comity_core::approvals::approval::ApprovalKind;
 
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Confirm, Field, Form, Item, Listing, Table, Tone};
 use crate::problem::Problem;
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     label: "Your selection", "Votre sélection";

@@ -11,12 +11,12 @@ use comity_core::{RecordId, RecordKind, VersionId};
 use super::report;
 use super::selection::{Check, Choose, IDS, Selection, pending, pending_tag};
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, Confirm, Table, Tone};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     title: "Table several proposals", "Déposer plusieurs propositions";

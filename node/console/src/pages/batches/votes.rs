@@ -12,6 +12,7 @@ use comity_core::messages::reason::Reason;
 use super::report;
 use super::selection::{Check, Choose, IDS, Selection, pending, pending_tag};
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, Choice, Confirm, Table};
@@ -20,7 +21,6 @@ use crate::pages::ballots::{self, position};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     title: "Answer several ballots", "Répondre à plusieurs scrutins";

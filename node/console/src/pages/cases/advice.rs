@@ -6,10 +6,10 @@ use comity_core::list::EntryId;
 use comity_core::list::entry_graph::EndStatus;
 
 use super::file::CaseFile;
+use crate::language::texts::{fill, texts};
 use crate::layout::parts::Cell;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     draft: "No partner can see this draft. When it is complete, share it with partners or table it.", "Aucun partenaire ne voit ce projet. Une fois terminé, partagez-le avec des partenaires ou déposez-le.";

@@ -8,12 +8,12 @@ use comity_core::records::proposal::PublicPart;
 
 use super::file::CaseFile;
 use crate::entry_search;
+use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Change};
 use crate::pages::proposals::show::{Guess, GuessedEntry};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::text_change::TextChange;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     change: "What this proposal changes in {}", "Ce que cette proposition change dans {}";

@@ -6,6 +6,7 @@ use comity_core::records::document::{Stance, Title};
 
 use super::advice::Advice;
 use super::file::CaseFile;
+use crate::language::texts::{fill, texts};
 use crate::language::{Language, capitalised};
 use crate::layout::parts::Cell;
 use crate::motion::kind_of;
@@ -15,7 +16,6 @@ use crate::pages::tasks::sentence::{self, Sentence};
 use crate::pages::tasks::{self, deadline};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { pub(super) struct Words {
     title: "Open on this case", "En cours dans ce dossier";

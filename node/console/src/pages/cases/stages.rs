@@ -6,10 +6,10 @@ use comity_client::answer::{BallotState, Entry, EntryStatus, ProposalStatus, Rec
 
 use super::file::CaseFile;
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::parts::Progress::{Ahead, Current, Done, Stopped};
 use crate::layout::parts::{Stage, Stages};
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     drafting: "Drafting", "Rédaction";

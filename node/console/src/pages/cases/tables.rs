@@ -1,12 +1,12 @@
 //! The proposals, evidence, incidents, ballots and delisting requests of a case. Each is named, and leads to its own page.
 
 use super::file::CaseFile;
+use crate::language::texts::texts;
 use crate::layout::parts::{Cell, Table, Tone};
 use crate::motion::kind_of;
 use crate::pages::ballots::{next, position};
 use crate::pages::{related, requests};
 use crate::server::request_context::RequestContext;
-use crate::texts::texts;
 
 texts! { struct Words {
     proposals: "Proposals in this case", "Propositions du dossier";

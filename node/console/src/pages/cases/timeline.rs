@@ -17,10 +17,10 @@ use jiff::tz::TimeZone;
 use super::file::CaseFile;
 use crate::ballot_outcome;
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Event, Tone};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     drafted: "Proposal drafted", "Rédaction de la proposition";

@@ -9,11 +9,11 @@ use comity_names::NameSearch;
 use super::file::CaseFile;
 use crate::case::{self, event_cell};
 use crate::entry_search;
+use crate::language::texts::texts;
 use crate::layout::parts::{Cell, Fact};
 use crate::problem::Problem;
 use crate::publications::publications;
 use crate::server::request_context::RequestContext;
-use crate::texts::texts;
 
 texts! { struct Words {
     since: "This entry was delisted on", "Cette inscription a été radiée le";

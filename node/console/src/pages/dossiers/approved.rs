@@ -6,6 +6,7 @@ use comity_core::{Role, Timestamp};
 
 use super::download;
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Cell, Table, Tone};
@@ -14,7 +15,6 @@ use crate::pages::record_page::{self, RecordPage};
 use crate::pages::tasks::sentence::dossier_change;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { pub(super) struct Words {
     title: "Dossiers for prosecutors", "Dossiers pour les autorités de poursuite";

@@ -11,6 +11,7 @@ use comity_core::{Role, Timestamp, sha256};
 use comity_dossier::{STATEMENT, zipped};
 
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, File, PageContent};
 use crate::layout::parts::{Cell, CompleteForm, Confirm, Table};
@@ -18,7 +19,6 @@ use crate::pages::approvals;
 use crate::pages::record_page::RecordPage;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { pub(super) struct Words {
     title: "Download the dossier", "Télécharger le dossier";

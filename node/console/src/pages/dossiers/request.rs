@@ -8,6 +8,7 @@ use comity_core::sharing::dossier::{Addressee, Selection};
 use comity_core::{RecordId, RecordKind, Role};
 
 use crate::language::capitalised;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Choice, CompleteForm, Confirm, Item};
@@ -17,7 +18,6 @@ use crate::pages::{approvals, list};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     title: "Request a dossier on {}", "Demander un dossier sur {}";

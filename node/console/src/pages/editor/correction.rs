@@ -5,12 +5,12 @@ use comity_client::answer::{Record, RecordChange};
 use comity_core::records::document::Document;
 
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::page::Done;
 use crate::layout::parts::{Confirm, Preferred};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     sentence: "Partners keep the present version until a second person approves the correction. Then each gets the new \

@@ -7,7 +7,7 @@ use comity_core::values::edtf::{DateRange, PartialDate};
 use unicode_script::{Script, UnicodeScript as _};
 
 use crate::language::Language;
-use crate::texts::{fill, texts};
+use crate::language::texts::{fill, texts};
 
 texts! { struct Words {
     line: "“{}”: {}", "« {} » : {}";

@@ -8,13 +8,13 @@ use super::input::{Group, Input};
 use super::reader::Reader;
 use super::task_list::is_editable;
 use crate::language::Language;
+use crate::language::texts::texts;
 use crate::layout::marking::HighestMarking;
 use crate::layout::parts::{Cell, Choice, Item};
 use crate::problem::Problem;
 use crate::roster;
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;
-use crate::texts::texts;
 
 texts! { pub(crate) struct Words {
     title: "Marking and release", "Marquage et diffusion";

@@ -6,7 +6,7 @@ use comity_core::records::proposal::IncidentMention;
 use super::input::Input;
 use super::reader::Reader;
 use crate::language::Language;
-use crate::texts::texts;
+use crate::language::texts::texts;
 
 texts! { pub(crate) struct Words {
     date: "Date", "Date";

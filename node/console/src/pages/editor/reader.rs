@@ -4,10 +4,10 @@ use comity_core::subjects::subject::Slug;
 
 use super::lines::{self, Line};
 use crate::language::Language;
+use crate::language::texts::texts;
 use crate::problem::{FormError, Problem, invalid_field};
 use crate::server::fields::Fields;
 use crate::server::request_context::is_within;
-use crate::texts::texts;
 
 texts! { struct Words {
     choose: "Select one of these options.", "Sélectionnez l’une de ces options.";

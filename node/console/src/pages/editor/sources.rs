@@ -6,8 +6,8 @@ use super::input::{Group, Input};
 use super::reader::Reader;
 use super::step::Context;
 use crate::language::Language;
+use crate::language::texts::texts;
 use crate::layout::parts::Choice;
-use crate::texts::texts;
 
 texts! { pub(crate) struct Words {
     title: "Sources", "Sources";

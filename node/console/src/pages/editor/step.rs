@@ -13,9 +13,9 @@ use super::input::{Group, Input};
 use super::merge::SEEN;
 use super::reader::{REMOVE, Reader};
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Choice, Tone};
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     completed: "Completed", "Terminé";

@@ -11,6 +11,7 @@ use super::step::{Context, Draft, Step};
 use super::task_list::{is_editable, share_warning};
 use super::{correction, marking};
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Confirm, Form, Item, Section, field_id};
@@ -18,7 +19,6 @@ use crate::problem::{Problem, invalid_field};
 use crate::roster;
 use crate::server::fields::{address, is_own};
 use crate::server::request_context::{RequestContext, is_within};
-use crate::texts::{fill, texts};
 
 texts! { pub(crate) struct Words {
     sentence: "the draft is saved in your ministry. No other state can see it.", "le projet est enregistré dans votre ministère. Aucun autre État n’y a accès.";

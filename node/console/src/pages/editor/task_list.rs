@@ -5,12 +5,12 @@ use comity_client::answer::{Record, RecordState};
 
 use super::step::Draft;
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Cell, TaskRow};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     caption: "Edit the draft", "Modifier le projet";

@@ -9,6 +9,7 @@ use comity_core::records::proposal::Proposal;
 
 use super::targets::{self, ABOUT, Target};
 use crate::entry_search::CHOICES_MAX;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, Choice, CompleteForm, Confirm, Item, Search};
@@ -17,7 +18,6 @@ use crate::pages::editor::{correction, step_page};
 use crate::pages::record_page::own_evidence;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { pub(super) struct Words {
     title: "Attach or detach", "Rattacher ou détacher";

@@ -8,6 +8,7 @@ use comity_core::values::canonical::Hex32;
 
 use super::new;
 use crate::language::Language;
+use crate::language::texts::texts;
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, Confirm, Fact, Field, Form, Tone};
@@ -15,7 +16,6 @@ use crate::pages::proposals::record::record_of;
 use crate::pages::record_page::{RecordPage, page_of};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::texts;
 
 texts! { struct Words {
     title: "Check a file", "Vérifier un fichier";

@@ -5,12 +5,12 @@ use comity_core::approvals::approval::CautionCode;
 use comity_core::records::conditions::ConditionChange;
 
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, CompleteForm, Confirm};
 use crate::pages::record_page::{RecordPage, own_evidence};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     title: "The provider’s conditions", "Conditions du fournisseur";

@@ -3,12 +3,12 @@
 use comity_core::records::document::{Document, Evidence};
 
 use crate::language::Language;
+use crate::language::texts::texts;
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::reader::Reader;
 use crate::pages::editor::step::{Context, Draft, State, Step};
 use crate::pages::editor::{marking, sources};
 use crate::pages::related;
-use crate::texts::texts;
 
 texts! { pub(super) struct Words {
     about: "Description", "Description";

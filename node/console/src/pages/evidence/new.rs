@@ -9,12 +9,12 @@ use comity_core::{Marking, Role, Tier};
 
 use super::form;
 use super::targets::{self, ABOUT, Target};
+use crate::language::texts::{fill, texts};
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Choice, Choices, Confirm, Field, Form, Item, Section};
 use crate::pages::editor::marking;
 use crate::problem::{Problem, invalid_field};
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { pub(super) struct Words {
     intro: "The file is never uploaded. You register a description and the file’s fingerprint, which lets anyone check later that it has not been altered.", "Le fichier n’est jamais transmis. Vous enregistrez une description et l’empreinte du fichier, qui permettra de vérifier plus tard qu’il n’a pas été altéré.";

@@ -6,6 +6,7 @@ use comity_core::records::document::Evidence;
 use comity_core::{RecordKind, Role};
 
 use super::targets::{self, ABOUT, Target};
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Listing, Search};
@@ -14,7 +15,6 @@ use crate::pages::editor::task_list::is_editable;
 use crate::pages::related;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     intro: "A reference describes a piece of evidence. The material itself stays with whoever holds it.",

@@ -8,6 +8,7 @@ use comity_core::{RecordKind, Role};
 use super::targets::{self, Target};
 use super::{attach, check, conditions};
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Actions, Cell, CompleteForm, Fact, Item};
@@ -18,7 +19,6 @@ use crate::pages::proposals::share;
 use crate::pages::{record_actions, related};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     caption: "Evidence reference", "Référence de preuve";

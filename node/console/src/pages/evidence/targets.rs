@@ -6,13 +6,13 @@ use comity_core::list::entry_graph::EndStatus;
 use comity_core::records::document::LinkTarget;
 
 use crate::entry_search::{self, CHOICES_MAX};
+use crate::language::texts::texts;
 use crate::layout::marking::HighestMarking;
 use crate::layout::parts::Cell;
 use crate::links::end_cell;
 use crate::pages::record_page::{address_of, name_of};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::texts;
 
 texts! { struct Words {
     no_entry: "no entry has this number", "aucune inscription ne porte ce numéro";

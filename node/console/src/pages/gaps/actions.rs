@@ -9,10 +9,10 @@ use super::batch::Batch;
 use super::found::{GAP, KIND, LIKE};
 use super::{describe, measures};
 use crate::language::Language;
+use crate::language::texts::texts;
 use crate::layout::parts::{Cell, Search};
 use crate::pages::list_work::{GAPS_PATH, PAIR_PATH, pair_address};
 use crate::server::fields::address;
-use crate::texts::texts;
 
 texts! { struct Words {
     see_draft: "View the proposal", "Consulter la proposition";

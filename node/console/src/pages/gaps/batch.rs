@@ -5,9 +5,9 @@ use comity_client::answer::{Gap, GapFilter};
 
 use super::found;
 use crate::language::Language;
+use crate::language::texts::texts;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::texts;
 
 texts! { pub(super) struct Words {
     draft: "Draft proposals", "Rédiger des propositions";

@@ -12,6 +12,7 @@ use comity_core::messages::rpc::Rpc;
 use super::batch::{Batch, Words};
 use super::found::{self, GAP, KIND, LIKE, PROGRAMME};
 use super::{describe, drafts};
+use crate::language::texts::fill;
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, Page, PageContent};
 use crate::layout::parts::Confirm;
@@ -20,7 +21,6 @@ use crate::pages::batches::selection::{Check, Choose, IDS, Selection};
 use crate::pages::list_work::{GAPS_PATH, gaps_link};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::fill;
 
 pub(super) const fn page(batch: Batch, call: &'static Rpc) -> Page {
     Page {

@@ -9,10 +9,10 @@ use comity_core::official::gaps::{GapKind, MissingDetail, Remedy};
 use crate::case::source_record;
 use crate::gist::Excerpt;
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Table, Tone};
 use crate::pages::list_work::gap_address;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { pub(super) struct Words {
     gaps: "Gaps", "Lacunes";

@@ -8,13 +8,13 @@ use comity_core::official::gaps::GapId;
 
 use super::describe;
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, CompleteForm, Confirm, FormPage, Table};
 use crate::pages::list_work::{ListingsPage, gap_address, gaps_link};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     title: "Dismissed gaps", "Lacunes classées sans suite";

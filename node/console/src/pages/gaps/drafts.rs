@@ -10,6 +10,7 @@ use comity_core::values::edtf::PartialDate;
 use super::batch::Batch;
 use super::found::{self, PROGRAMME};
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, Choice, Item, Table};
@@ -19,7 +20,6 @@ use crate::pages::list_work::{gap_address, gaps_link};
 use crate::problem::Problem;
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     tier: "Classification of the draft", "Niveau de classification du projet";

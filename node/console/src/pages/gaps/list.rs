@@ -9,13 +9,13 @@ use comity_core::Role;
 
 use super::found::{self, KIND};
 use super::{actions, describe, dismissed, measures};
+use crate::language::texts::texts;
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Cell, Listing, Search};
 use crate::pages::list_work::{GAPS_PATH, Sections, neighbours};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::texts;
 
 texts! { struct Words {
     intro: "A gap is a difference between the agreed list and the official lists that your ministry has imported. \

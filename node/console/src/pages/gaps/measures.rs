@@ -5,13 +5,13 @@ use comity_core::Role;
 
 use crate::case::source_record;
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Cell, Table, Tone};
 use crate::pages::list_work::{ListingsPage, gap_address, gaps_link};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     title: "Your measures and your list", "Vos mesures et votre liste";

@@ -7,6 +7,7 @@ use comity_core::official::gaps::GapKind;
 
 use super::{actions, describe, drafts, found};
 use crate::case::source_record;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, CompleteForm, Confirm, Fact, Item};
@@ -15,7 +16,6 @@ use crate::pages::proposals::official;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::side_by_side::designation_facts;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     one: "{}: gap in the agreed list", "{} : lacune de la liste commune";

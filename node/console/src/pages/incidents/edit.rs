@@ -5,6 +5,7 @@ use comity_core::records::document::{Document, Incident};
 use comity_core::{Marking, Role, Tier};
 
 use super::form;
+use crate::language::texts::texts;
 use crate::layout::page::{Done, PageContent};
 use crate::pages::editor::input::Group;
 use crate::pages::editor::reader::Reader;
@@ -13,7 +14,6 @@ use crate::pages::editor::step_page::{StepForm, StepPage, created};
 use crate::pages::editor::{marking, task_list};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::texts;
 
 texts! { struct Words {
     title: "Report an incident", "Signaler un incident";

@@ -4,11 +4,11 @@ use comity_core::records::document::{Attribution, Document, Incident};
 use comity_core::records::proposal::IncidentMention;
 
 use crate::language::Language;
+use crate::language::texts::texts;
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::reader::Reader;
 use crate::pages::editor::step::{Context, Draft, State, Step};
 use crate::pages::editor::{marking, occurrence, sources};
-use crate::texts::texts;
 
 texts! { pub(super) struct Words {
     list: "Incidents", "Incidents";

@@ -7,6 +7,7 @@ use comity_core::{RecordKind, Role};
 
 use super::form;
 use crate::case::source_cell;
+use crate::language::texts::{fill, texts};
 use crate::language::{Language, capitalised};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
@@ -18,7 +19,6 @@ use crate::pages::proposals::share;
 use crate::pages::{record_actions, related};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     caption: "Incident", "Incident";

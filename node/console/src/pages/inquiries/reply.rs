@@ -3,6 +3,7 @@
 use comity_client::answer::{AccessLevel, InquiryStatus, Record, RecordFilter, ShareRequest};
 use comity_core::{MemberId, RecordId};
 
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Choice, CompleteForm, Confirm, Item};
@@ -11,7 +12,6 @@ use crate::pages::record_page::{self, RecordPage};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;
-use crate::texts::{fill, texts};
 
 /// The most records that can be ticked.
 const CHOICES_MAX: usize = 200;

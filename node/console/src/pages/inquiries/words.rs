@@ -1,6 +1,6 @@
 //! The words of the list of requests for assistance, and of the page of one.
 
-use crate::texts::texts;
+use crate::language::texts::texts;
 
 texts! { pub(in crate::pages) struct Words {
     title: "Requests for assistance", "Demandes d’assistance";

@@ -6,6 +6,8 @@ use comity_core::{Marking, Tier};
 use jiff::Timestamp;
 use jiff::civil::Date;
 
+use crate::language::texts::texts;
+use crate::language::time_zone;
 use crate::language::{Language, capitalised};
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::Choice;
@@ -18,8 +20,7 @@ use crate::pages::proposals::share;
 use crate::pages::record_page::for_operator;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::texts;
-use crate::{inquiry_facts, roster, time_zone};
+use crate::{inquiry_facts, roster};
 
 texts! { struct Words {
     title: "Write a request for assistance", "Rédiger une demande d’assistance";

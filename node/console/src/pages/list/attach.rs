@@ -7,13 +7,13 @@ use comity_core::subjects::subject::Slug;
 
 use super::entry::entry_of;
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Choice, CompleteForm, Confirm, FormPage, Item};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     title: "Add a measure against {}", "Ajouter une mesure visant {}";

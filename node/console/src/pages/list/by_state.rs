@@ -8,12 +8,12 @@ use comity_core::MemberId;
 use comity_design::{StateRow, StateTable};
 
 use crate::language::plain;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::NextPage;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { pub(super) struct Words {
     title: "Who sanctions whom", "Qui sanctionne qui";

@@ -5,6 +5,7 @@ use comity_core::Role;
 use comity_core::list::{EntryId, Ground, Motion, Statement};
 
 use super::entry::{breadcrumbs, entry_of, name};
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Choice, CompleteForm, Confirm, FormPage};
@@ -12,7 +13,6 @@ use crate::pages::approvals::cautions::ballot_in_the_way;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;
-use crate::texts::{fill, texts};
 
 texts! { pub(super) struct Words {
     title: "Propose to delist {}", "Proposer la radiation de {}";

@@ -6,10 +6,10 @@ use comity_core::list::{EntryId, Ground};
 
 use super::words;
 use crate::language::Language;
+use crate::language::texts::texts;
 use crate::layout::parts::{Cell, Tone};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::texts;
 
 texts! { struct Words {
     listed: "Listed", "Inscrite";

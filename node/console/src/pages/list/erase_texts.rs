@@ -8,13 +8,13 @@ use comity_core::subjects::subject::Link;
 
 use super::delist;
 use super::entry::{breadcrumbs, entry_of, name};
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Choice, CompleteForm, Confirm, FormPage};
 use crate::problem::Problem;
 use crate::publications::publications;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     title: "Propose to erase earlier texts of {}", "Proposer l’effacement de textes antérieurs de {}";

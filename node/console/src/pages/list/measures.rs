@@ -4,8 +4,8 @@ use comity_client::answer::{Entry, Measure};
 use comity_core::list::MeasureStanding;
 
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Table, Tone};
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     title: "National measures", "Mesures nationales";

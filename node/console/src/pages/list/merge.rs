@@ -8,6 +8,7 @@ use comity_core::subjects::subject::SourceRecord;
 use super::delist::table_motion;
 use super::entry::{breadcrumbs, entry_of, name};
 use crate::entry_search;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, Choice, CompleteForm, Confirm, Item, Search};
@@ -16,7 +17,6 @@ use crate::pages::list_work::pair_address;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::side_by_side::SideBySide;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     title: "Propose to merge {} and {}", "Proposer la fusion de {} et {}";

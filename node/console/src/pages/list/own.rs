@@ -5,6 +5,7 @@ use comity_core::Role;
 use comity_core::list::{Command, EntryId};
 
 use super::entry::{breadcrumbs, entry_of, name};
+use crate::language::texts::{fill, texts};
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{CompleteForm, Confirm, FormPage};
 use crate::pages::editor::marking;
@@ -12,7 +13,6 @@ use crate::pages::review_reasons;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     title: "Record a review of {}", "Consigner le réexamen de {}";

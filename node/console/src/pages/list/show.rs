@@ -9,6 +9,7 @@ use super::entry::{is_annulled, name, status};
 use super::ties::Ties;
 use super::{history, measures, to_amend};
 use crate::case::Case;
+use crate::language::texts::texts;
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Cell, Change, Fact, Listing};
@@ -17,7 +18,6 @@ use crate::pages::case_part::CasePart;
 use crate::pages::related::add_evidence;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::texts;
 use crate::translations;
 
 texts! { struct Words {

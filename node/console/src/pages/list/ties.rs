@@ -7,10 +7,10 @@ use comity_core::values::edtf::DateRange;
 use comity_design::{Branch, Picture};
 
 use crate::case::dated;
+use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Field, Listing, Table};
 use crate::links::end_cell;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { pub(super) struct Words {
     title: "Network", "Réseau";

@@ -3,7 +3,7 @@
 use comity_client::answer::Entry;
 
 use crate::language::Language;
-use crate::texts::{fill, texts};
+use crate::language::texts::{fill, texts};
 
 texts! { struct Words {
     warning: "This text still names the subject of an annulled entry ({}), in a link or in prose. Its proposer should propose an amendment, or record a review if somebody else is meant.", "Ce texte nomme encore la personne ou l’entité d’une inscription annulée ({}), dans un lien ou dans une phrase. L’État qui l’a proposé doit proposer une modification, ou consigner un réexamen s’il s’agit de quelqu’un d’autre.";

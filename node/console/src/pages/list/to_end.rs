@@ -7,12 +7,12 @@ use comity_core::Role;
 use super::entry::{is_annulled, name, status};
 use super::measures::imposes;
 use crate::language::Language;
+use crate::language::texts::texts;
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Cell, Listing, Table};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::texts;
 
 texts! { struct Words {
     end: "End your state’s measure", "Lever la mesure de votre État";

@@ -1,6 +1,6 @@
 //! The texts that several pages about the list share.
 
-use crate::texts::texts;
+use crate::language::texts::texts;
 
 texts! { pub(super) struct Words {
     title: "The agreed list", "La liste commune";

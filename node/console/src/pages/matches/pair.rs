@@ -10,6 +10,7 @@ use comity_core::subjects::subject::SourceRecord;
 
 use super::words::{Words as Labels, decided, support};
 use crate::case::source_record;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, Choice, Fact, Form, Item};
@@ -19,7 +20,6 @@ use crate::problem::Problem;
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;
 use crate::side_by_side::SideBySide;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     title: "Are {} and {} the same?", "{} et {} : même personne ou entité ?";

@@ -3,9 +3,9 @@
 use comity_client::answer::{CandidateSupport, MatchDecision};
 
 use crate::language::Language;
+use crate::language::texts::texts;
 use crate::layout::parts::{Cell, Tone};
 use crate::server::request_context::RequestContext;
-use crate::texts::texts;
 
 texts! { pub(super) struct Words {
     intro: "Two records with similar names may be about the same person or entity. They count as two subjects until \

@@ -6,9 +6,9 @@ use comity_core::values::code::Code as _;
 use comity_core::{RecordId, RecordKind};
 
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::parts::Cell;
 use crate::motion::kind_name;
-use crate::texts::{fill, texts};
 
 // Each sentence has the state, if the event has one, and then the name or the count.
 texts! { struct Words {

@@ -5,11 +5,11 @@ use comity_core::{MemberId, Tier};
 
 use super::describe::record;
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::parts::{Cell, Listing, Table};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     caption: "Blocked messages", "Messages bloqués";

@@ -3,10 +3,10 @@
 use super::blocked::Blocked;
 use super::form;
 use super::policy::{PartnerPolicy, ensure_officer};
+use crate::language::texts::{fill, texts};
 use crate::layout::page::{Done, PageContent};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     title: "Choose what {} may see", "Définir la politique de partage pour {}";

@@ -6,13 +6,13 @@ use comity_core::MemberId;
 use comity_core::messages::warning::Warning;
 
 use super::policy::ensure_officer;
+use crate::language::texts::texts;
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, CompleteForm, Confirm, Item};
 use crate::node_warning;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::texts;
 
 pub(in crate::pages) const PATH: &str = "/confirm-policies";
 

@@ -4,8 +4,8 @@ use comity_client::answer::AccessLevel;
 use comity_core::{RecordId, RecordKind};
 
 use crate::language::Language;
+use crate::language::texts::texts;
 use crate::layout::parts::Cell;
-use crate::texts::texts;
 
 texts! { struct Words {
     nothing: "nothing", "rien";

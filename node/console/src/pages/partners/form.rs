@@ -5,13 +5,13 @@ use comity_core::{Tier, Timestamp};
 use jiff::civil::Time;
 
 use crate::language::Language;
+use crate::language::texts::texts;
+use crate::language::time_zone;
 use crate::layout::parts::{Choice, Choices, Field, Form};
 use crate::permission::{Access, Records};
 use crate::problem::Problem;
 use crate::server::fields::{Fields, address};
 use crate::server::request_context::RequestContext;
-use crate::texts::texts;
-use crate::time_zone;
 
 texts! { struct Words {
     records: "Which of our records may be read?", "Lesquels de nos documents peuvent être consultés ?";

@@ -6,6 +6,7 @@ use comity_core::{MemberId, Role};
 
 use super::describe::{record, sees};
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Cell, Fact, Listing, Table, Tone};
@@ -13,7 +14,6 @@ use crate::pages::record_page::{RecordPage, address_of, name_of};
 use crate::problem::Problem;
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { pub(super) struct Words {
     title: "Records held by {}", "Documents détenus par {}";

@@ -4,12 +4,12 @@ use comity_client::answer::Policy;
 use comity_core::{MemberId, Role};
 
 use crate::language::Language;
+use crate::language::texts::texts;
 use crate::layout::parts::{Cell, Tone};
 use crate::permission::Access;
 use crate::problem::Problem;
 use crate::roster;
 use crate::server::request_context::RequestContext;
-use crate::texts::texts;
 
 texts! { struct Words {
     by_hand: "Access is defined by a policy that was written by hand.", "L’accès est défini par une politique rédigée à la main.";

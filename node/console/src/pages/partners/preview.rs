@@ -7,6 +7,7 @@ use super::blocked::Blocked;
 use super::describe::{record, sees};
 use super::form;
 use super::policy::{PartnerPolicy, ensure_officer};
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, CompleteForm, Confirm, Fact, Item, Listing, Table};
@@ -15,7 +16,6 @@ use crate::permission::Access;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;
-use crate::texts::{fill, texts};
 
 texts! { pub(super) struct Words {
     title: "What would change for {}", "Ce qui changerait pour {}";

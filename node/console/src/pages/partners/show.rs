@@ -7,12 +7,12 @@ use super::blocked::Blocked;
 use super::confirm::Unconfirmed;
 use super::held::Held;
 use super::policy::PartnerPolicy;
+use crate::language::texts::{fill, texts};
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Fact, Listing};
 use crate::problem::Problem;
 use crate::roster;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     unconfirmed: "This partner gets nothing new until a policy officer has confirmed or changed this policy.",

@@ -5,6 +5,7 @@ use comity_core::personal_data::erasure::ErasureResidue;
 use comity_core::{RecordId, Role};
 
 use crate::applicant_copy::applicant_copy;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, File, PageContent};
 use crate::layout::parts::{Cell, Choice, CompleteForm, Confirm, Fact, Item};
@@ -12,7 +13,6 @@ use crate::pages::record_actions::erase::{next_step, remaining};
 use crate::pages::record_page::{self, RecordPage, address_of};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 use crate::{erasure_residue, signatures};
 
 /// The name of the checkboxes.

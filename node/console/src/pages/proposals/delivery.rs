@@ -5,11 +5,11 @@ use comity_core::sharing::no_access::NoAccess;
 use comity_core::{MemberId, Role};
 
 use crate::language::capitalised;
+use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Tone};
 use crate::pages::asked::Asked;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     pending: "Awaiting approval", "En attente d’approbation";

@@ -12,6 +12,7 @@ use comity_core::subjects::subject::{Subject, SubjectKind};
 use super::form::{incidents, links, names, statement};
 use super::official;
 use super::record::own_proposal;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::Cell;
@@ -22,7 +23,6 @@ use crate::pages::editor::step_page::{StepForm, StepPage, created};
 use crate::pages::editor::{marking, task_list};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     new: "New proposal", "Nouvelle proposition";

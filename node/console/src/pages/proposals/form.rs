@@ -14,10 +14,10 @@ use comity_core::records::document::Document;
 use comity_core::records::proposal::Proposal;
 
 use crate::language::Language;
+use crate::language::texts::texts;
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::step::{Draft, State, Step};
 use crate::pages::editor::{marking, sources};
-use crate::texts::texts;
 
 texts! { struct Words {
     list: "Proposals", "Propositions";

@@ -7,13 +7,13 @@ use comity_core::{RecordKind, Role};
 use super::record::names;
 use super::status::status_cell;
 use crate::language::Language;
+use crate::language::texts::texts;
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Cell, Listing, Search, Table};
 use crate::problem::Problem;
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;
-use crate::texts::texts;
 
 texts! { struct Words {
     title: "Proposals", "Propositions";

@@ -8,13 +8,13 @@ use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::SourceRecord;
 use futures::future::try_join_all;
 
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Cell, NextPage, Search, Table, Tone};
 use crate::problem::Problem;
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     title: "Search official lists", "Rechercher dans les listes officielles";

@@ -9,6 +9,7 @@ use comity_core::records::proposal::Proposal;
 
 use super::record::own_proposal;
 use crate::case::Case;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Cell, Table, Tone};
@@ -18,7 +19,6 @@ use crate::pages::editor::step::Draft as _;
 use crate::problem::Problem;
 use crate::roster;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 use crate::translations;
 
 texts! { struct Words {

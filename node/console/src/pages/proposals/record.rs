@@ -7,12 +7,12 @@ use comity_core::records::proposal::Proposal;
 use comity_core::{MemberId, Role, VersionId};
 
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Fact, Tone};
 use crate::no_access;
 use crate::pages::partners::held;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 /// The record in the address.
 pub(in crate::pages) async fn record_of(visit: &RequestContext) -> Result<Record, Problem> {

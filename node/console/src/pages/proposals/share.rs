@@ -13,6 +13,7 @@ use jiff::Timestamp;
 use super::record::{form_etag, own_proposal};
 use super::shared_evidence;
 use super::would_see::{would_replace, would_see};
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, Choice, CompleteForm, Confirm, Item};
@@ -20,7 +21,6 @@ use crate::pages::editor::marking;
 use crate::pages::last_day;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 use crate::{roster, signatures};
 
 texts! { struct Words {

@@ -12,6 +12,7 @@ use super::record::{shares, terms};
 use super::status::status_cell;
 use crate::case::Case;
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Cell, Change, Fact, Item};
@@ -21,7 +22,6 @@ use crate::pages::partners::held;
 use crate::pages::record_actions;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 use crate::translations;
 
 texts! { struct Words {

@@ -4,8 +4,8 @@ use comity_client::answer::{ProposalStatus, Record, RecordState};
 
 use crate::ballot_outcome;
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Tone};
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     draft: "draft", "projet";

@@ -11,6 +11,7 @@ use futures::future::try_join_all;
 use super::record::{form_etag, own_proposal};
 use crate::case::Case;
 use crate::entry_search;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, Change, Choice, CompleteForm, Confirm, Item, Search};
@@ -20,7 +21,6 @@ use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;
 use crate::text_change::TextChange;
-use crate::texts::{fill, texts};
 use crate::translations;
 
 texts! { struct Words {

@@ -6,8 +6,8 @@ use comity_core::RecordKind;
 use comity_core::approvals::approval::CautionCode;
 
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::pages::approvals::cautions;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     discover: "Would see that it exists, and its marking.", "Verrait son existence et son marquage.";

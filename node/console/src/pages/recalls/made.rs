@@ -4,13 +4,13 @@ use comity_client::answer::{Recall, RecallParty, RecallPartyState, Record, Recor
 use comity_core::{RecordId, RecordKind};
 
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Cell, Fact, Table, Tone};
 use crate::pages::record_page::{self, RecordPage, address_of};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     in_dossier: "This record is in a dossier for {}. The recall does not reach that authority: inform it yourselves.", "Ce document figure dans un dossier destiné à {}. Le rappel ne parvient pas à cette autorité : informez-la vous-mêmes.";

@@ -5,6 +5,7 @@ use comity_core::messages::task::Tick;
 use comity_core::{RecordId, Role};
 
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, CompleteForm, Confirm, Fact, Tone};
@@ -13,7 +14,6 @@ use crate::pages::tasks::tick;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     title: "Record recalled by {}", "Document rappelé par {}";

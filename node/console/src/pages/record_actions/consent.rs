@@ -5,6 +5,7 @@ use comity_core::records::document::IntendedUse;
 
 use super::release::{self, received};
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{CompleteForm, Confirm};
 use crate::pages::last_day;
@@ -13,7 +14,6 @@ use crate::pages::record_page::{self, RecordPage};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     title: "Ask for consent to use it in court", "Demander l’accord pour un usage en justice";

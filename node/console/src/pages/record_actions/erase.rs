@@ -7,6 +7,7 @@ use comity_core::personal_data::erasure::{ErasureObstacle, ErasureResidue};
 use comity_core::records::document::Document;
 use comity_core::{MemberId, RecordId, Role};
 
+use crate::language::texts::{fill, texts};
 use crate::language::{Language, capitalised};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
@@ -14,7 +15,6 @@ use crate::layout::parts::{Cell, Choice, CompleteForm, Confirm, Fact};
 use crate::pages::record_page::{self, RecordPage, address_of, for_operator};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 use crate::{erasure_residue, signatures};
 
 texts! { struct Words {

@@ -4,6 +4,7 @@ use comity_client::answer::{NewReleaseRequest, OnwardRelease, Record};
 use comity_core::RecordId;
 use comity_core::records::document::IntendedUse;
 
+use crate::language::texts::{fill, texts};
 use crate::language::{Language, capitalised};
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Choice, CompleteForm, Confirm, Item};
@@ -11,7 +12,6 @@ use crate::pages::last_day;
 use crate::pages::record_page::{self, RecordPage, for_operator};
 use crate::problem::{Problem, invalid_field};
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 use crate::{roster, signatures};
 
 texts! { pub(super) struct Words {

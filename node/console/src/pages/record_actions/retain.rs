@@ -3,6 +3,7 @@
 use comity_client::answer::{ReceivedRecall, RetainedCopy, Titles};
 use comity_core::{RecordId, Role};
 
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{CompleteForm, Confirm};
@@ -11,7 +12,6 @@ use crate::pages::record_page::{self, RecordPage, address_of, name_of};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     title: "Retain your copy", "Conserver votre copie";

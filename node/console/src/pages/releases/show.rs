@@ -8,6 +8,7 @@ use comity_core::{RecordId, RecordKind, Role};
 
 use super::status::{Releases, Status};
 use crate::language::capitalised;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, Choice, CompleteForm, Confirm, Fact, Tone};
@@ -15,7 +16,6 @@ use crate::pages::record_page::{self, RecordPage, address_of, name_of};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;
-use crate::texts::{fill, texts};
 
 texts! { pub(super) struct Words {
     section: "Onward releases", "Transmissions à un tiers";

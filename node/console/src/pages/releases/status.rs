@@ -11,11 +11,11 @@ use comity_core::sharing::no_access::NoAccess;
 use comity_core::{MemberId, RecordId, RecordKind};
 
 use crate::language::Language;
+use crate::language::texts::texts;
 use crate::layout::parts::{Cell, Tone};
 use crate::pages::record_page;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::texts;
 
 /// How many pending approvals are searched.
 const PENDING_MAX: usize = 1000;

@@ -1,6 +1,6 @@
 //! The texts that several pages about requests share.
 
-use crate::texts::texts;
+use crate::language::texts::texts;
 
 texts! { pub(in crate::pages) struct Words {
     title: "Delisting requests", "Demandes de radiation";

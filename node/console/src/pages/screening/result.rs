@@ -3,9 +3,9 @@
 use comity_client::answer::{NotChecked, Screening, ScreeningHit, Snapshot};
 use comity_names::{Reason, list_age};
 
+use crate::language::texts::{fill, texts};
 use crate::language::{Language, capitalised};
 use crate::layout::parts::{Cell, Table, Tone};
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     certain: "Certain match", "Correspondance certaine";

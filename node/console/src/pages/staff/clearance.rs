@@ -8,12 +8,12 @@ use comity_core::records::marking::Compartment;
 
 use super::table::StaffTable;
 use crate::language::Language;
+use crate::language::texts::texts;
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, Choice, FormPage, Item};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::texts;
 
 texts! { struct Words {
     title: "Default clearance", "Habilitation par défaut";

@@ -3,8 +3,8 @@
 use comity_core::records::clearance::effects::{EffectiveRights, StaffEffect};
 
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Table};
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     title: "What changes", "Ce qui change";

@@ -5,13 +5,13 @@ use comity_core::{Role, SpiffeId};
 
 use super::clearance;
 use super::table::StaffTable;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Choice, FormPage, Item};
 use crate::problem::Problem;
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 /// The hidden field with the name of the person who is changed. Empty for a new one.
 const EXISTING: &str = "existing";

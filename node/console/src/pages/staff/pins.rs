@@ -8,12 +8,12 @@ use comity_core::members::pins::{PINS, Pins, Restriction};
 use comity_core::{Role, SpiffeId};
 
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, Change, CompleteForm, Confirm, Fact, Item, Row, Table};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 pub(super) const PATH: &str = "/staff/keys";
 /// The hidden field with the version that the page shows.

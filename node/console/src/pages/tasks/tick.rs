@@ -4,12 +4,12 @@ use comity_client::answer::{Task, TaskFilter, Tasks};
 use comity_core::messages::task::Tick;
 
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::page::Done;
 use crate::layout::parts::{Cell, Choice, CompleteForm, Confirm, Form};
 use crate::problem::Problem;
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     printouts: "I have destroyed them", "Je les ai détruites";

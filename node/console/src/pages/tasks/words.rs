@@ -1,6 +1,6 @@
 //! The texts of each kind of task. One that ends in `_many` is for a task that stands for several items.
 
-use crate::texts::texts;
+use crate::language::texts::texts;
 
 texts! { pub(super) struct Words {
     open: "Open the task", "Ouvrir la tâche";

@@ -1,6 +1,6 @@
 //! The texts of warnings. A heading has no full stop and no argument, and is followed here by its details.
 
-use crate::texts::texts;
+use crate::language::texts::texts;
 
 texts! { pub(super) struct Words {
     duplicate: "The subject may be listed twice", "La même personne ou entité risque d’être inscrite deux fois";

@@ -3,8 +3,8 @@
 use comity_core::audit::anomaly::{AppliedRule, Rule};
 
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::parts::Table;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     title: "Rules for anomalies. Nothing else was looked for", "Règles de détection. Rien d’autre n’a été recherché";

@@ -7,12 +7,12 @@ use comity_core::members::pins::{PINS, PinEvent};
 use comity_core::records::clearance::changes::ClearanceEvent;
 use comity_core::{Role, SpiffeId, Timestamp};
 
+use crate::language::texts::{fill, texts};
+use crate::language::time_zone;
 use crate::layout::parts::{Cell, Table};
 use crate::pages::audit::{figure, rows};
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
-use crate::time_zone;
 
 /// The most rows of a table. The report's file has all.
 const SHOWN: usize = 100;

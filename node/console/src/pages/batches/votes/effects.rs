@@ -8,8 +8,8 @@ use comity_core::list::BallotAnswer;
 
 use crate::consequences;
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Tone};
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     adopted: "Adopted", "Adopté";

@@ -7,6 +7,7 @@ use comity_core::sharing::policy_preview::PolicyPreview;
 
 use super::group;
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, Fact, Table};
@@ -17,7 +18,6 @@ use crate::permission::Access;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     title: "Choose what the members of {} may see", "Définir la politique de partage du groupe {}";

@@ -5,6 +5,7 @@ use comity_client::answer::{PartyGroups, Policy};
 use comity_core::MemberId;
 
 use super::group;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Choice, CompleteForm, Confirm, Item};
@@ -12,7 +13,6 @@ use crate::pages::partners::policy::{InForce, ensure_officer};
 use crate::problem::{Problem, invalid_field};
 use crate::server::request_context::RequestContext;
 use crate::signatures;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     title: "Decide on new members of {}", "Statuer sur les nouveaux membres de {}";

@@ -4,13 +4,13 @@ use comity_client::answer::PartyGroups;
 use comity_core::members::party_group::GroupName;
 
 use super::group;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{CompleteForm, Confirm, FormPage};
 use crate::pages::partners::policy::ensure_officer;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     title: "Delete the group {}", "Supprimer le groupe {}";

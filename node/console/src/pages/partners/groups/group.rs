@@ -5,10 +5,10 @@ use comity_client::{CallError, Node};
 use comity_core::members::party_group::{GroupName, PartyGroup};
 
 use crate::language::Language;
+use crate::language::texts::texts;
 use crate::pages::partners::policy::{InForce, partners_breadcrumb};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::texts;
 
 texts! { struct Words {
     groups: "Groups of partners", "Groupes de partenaires";

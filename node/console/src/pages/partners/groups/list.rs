@@ -7,13 +7,13 @@ use futures::try_join;
 
 use super::group;
 use crate::act::party_names;
+use crate::language::texts::texts;
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Cell, Listing, Table, Tone};
 use crate::pages::partners::policy::partners_breadcrumb;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::texts;
 
 texts! { struct Words {
     intro: "A group lets you set one sharing policy for several partners. Membership alone gives no access, and partners cannot see your groups.", "Un groupe permet de définir une même politique de partage pour plusieurs partenaires. L’appartenance à un groupe ne donne par elle-même aucun accès, et les partenaires ne voient pas vos groupes.";

@@ -8,6 +8,7 @@ use comity_core::members::party_group::{GroupName, PartyGroup};
 
 use super::group;
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Choice, CompleteForm, Confirm, FormPage, Item};
@@ -15,7 +16,6 @@ use crate::pages::partners::policy::ensure_officer;
 use crate::problem::{FormError, Problem, invalid_field};
 use crate::roster;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     create: "Create a group", "Créer un groupe";

@@ -7,13 +7,13 @@ use comity_core::{MemberId, Role};
 
 use super::group;
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Cell, Listing, Table, Tone};
 use crate::pages::partners::policy::InForce;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     title: "Group {}", "Groupe {}";

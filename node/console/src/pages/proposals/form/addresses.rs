@@ -2,11 +2,11 @@
 
 use comity_core::subjects::subject::Address;
 
+use crate::language::texts::texts;
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::lines::Line as _;
 use crate::pages::editor::reader::Reader;
 use crate::pages::editor::step::Context;
-use crate::texts::texts;
 
 texts! { struct Words {
     numbered: "Address {}", "Adresse {}";

@@ -5,12 +5,12 @@ use comity_core::subjects::subject::{Craft, Programme, Subject, SubjectKind, gen
 
 use super::{addresses, documents, links};
 use crate::case::{self, source_record};
+use crate::language::texts::{fill, texts};
 use crate::layout::parts::Choice;
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::lines::write;
 use crate::pages::editor::reader::Reader;
 use crate::pages::editor::step::{Context, State};
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     per_line: "One per line.", "Un élément par ligne.";

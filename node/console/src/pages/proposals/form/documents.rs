@@ -3,12 +3,12 @@
 use comity_core::subjects::subject::typed_number::plain_digits;
 use comity_core::subjects::subject::{CountryCode, FALSE_SCHEME, Identifier, is_rounded};
 
+use crate::language::texts::texts;
 use crate::layout::parts::Choice;
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::lines::Line as _;
 use crate::pages::editor::reader::Reader;
 use crate::pages::editor::step::Context;
-use crate::texts::texts;
 
 texts! { struct Words {
     numbered: "Document {}", "Document {}";

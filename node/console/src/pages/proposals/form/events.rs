@@ -3,10 +3,10 @@
 use comity_core::records::proposal::{Proposal, SubjectEvent};
 
 use crate::case::event_cell;
+use crate::language::texts::texts;
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::reader::Reader;
 use crate::pages::editor::step::Context;
-use crate::texts::texts;
 
 texts! { struct Words {
     numbered: "Event {}", "Événement {}";

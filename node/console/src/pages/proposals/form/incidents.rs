@@ -10,6 +10,7 @@ use comity_core::subjects::subject::Slug;
 use super::events;
 use crate::case::incident_cell;
 use crate::language::capitalised;
+use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Choice};
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::reader::Reader;
@@ -17,7 +18,6 @@ use crate::pages::editor::step::Context;
 use crate::pages::editor::{marking, occurrence};
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     numbered: "Incident {}", "Incident {}";

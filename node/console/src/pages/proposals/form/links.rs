@@ -6,6 +6,7 @@ use comity_core::subjects::subject::{Link, SourceRecord};
 
 use crate::entry_search::{self, CHOICES_MAX, entry_number};
 use crate::language::Language;
+use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Choice, field_id};
 use crate::links::end_cell;
 use crate::pages::editor::input::{Group, Input};
@@ -14,7 +15,6 @@ use crate::pages::editor::step::Context;
 use crate::pages::editor::step_page::THEN;
 use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::texts::{fill, texts};
 
 texts! { struct Words {
     numbered: "Link {}", "Lien {}";

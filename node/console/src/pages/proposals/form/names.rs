@@ -4,12 +4,12 @@ use comity_core::records::proposal::Proposal;
 use comity_core::subjects::subject::{Name, NameKind, NameQuality, Subject, SubjectKind};
 
 use crate::language::Language;
+use crate::language::texts::texts;
 use crate::layout::parts::Choice;
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::lines;
 use crate::pages::editor::reader::Reader;
 use crate::pages::editor::step::Context;
-use crate::texts::texts;
 
 texts! { struct Words {
     kind: "Type of subject", "Catégorie";

@@ -5,11 +5,11 @@ use comity_core::records::proposal::{Involvement, MeasureSought, Proposal};
 
 use super::translations;
 use crate::language::Language;
+use crate::language::texts::texts;
 use crate::layout::parts::Choice;
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::reader::Reader;
 use crate::pages::editor::step::{Context, State};
-use crate::texts::texts;
 
 texts! { struct Words {
     involvement: "How is the subject involved with chemical weapons?", "Quelle est l’implication de la personne ou de l’entité en matière d’armes chimiques ?";

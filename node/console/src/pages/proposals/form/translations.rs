@@ -4,10 +4,10 @@ use comity_core::records::proposal::{Proposal, Translation};
 use comity_core::subjects::subject::Slug;
 
 use crate::language::Language;
+use crate::language::texts::texts;
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::reader::Reader;
 use crate::pages::editor::step::Context;
-use crate::texts::texts;
 
 texts! { struct Words {
     original: "Language of the statement (optional)", "Langue de l’exposé des motifs (facultatif)";

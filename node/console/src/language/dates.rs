@@ -3,7 +3,7 @@
 use comity_core::values::edtf::{DateRange, PartialDate};
 
 use crate::language::Language;
-use crate::texts::{fill, texts};
+use crate::language::texts::{fill, texts};
 
 texts! { struct Words {
     about: "about {}", "vers {}";

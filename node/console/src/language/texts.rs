@@ -25,12 +25,12 @@ macro_rules! texts {
         }
 
         impl $name {
-            pub(crate) const fn of(language: $crate::texts::Language) -> &'static Self {
+            pub(crate) const fn of(language: $crate::language::texts::Language) -> &'static Self {
                 const ENGLISH: &$name = &$name { $($text: $english,)* };
                 const FRENCH: &$name = &$name { $($text: $french,)* };
                 match language {
-                    $crate::texts::Language::English => ENGLISH,
-                    $crate::texts::Language::French => FRENCH,
+                    $crate::language::texts::Language::English => ENGLISH,
+                    $crate::language::texts::Language::French => FRENCH,
                 }
             }
         }

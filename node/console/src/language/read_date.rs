@@ -3,8 +3,8 @@
 use comity_core::values::edtf::{DateRange, PartialDate};
 use jiff::civil::Date;
 
+use crate::language::texts::texts;
 use crate::language::{Language, plain};
-use crate::texts::texts;
 
 texts! { struct Words {
     unknown: "Enter a date such as 1962, February 1962 or 7 February 1962.", "Saisissez une date, par exemple 1962, février 1962 ou 7 février 1962.";

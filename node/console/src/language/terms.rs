@@ -16,7 +16,7 @@ static TERMS: LazyLock<Terms> = LazyLock::new(|| {
         Some(((cells.next()?, cells.next()?), [cells.next()?, cells.next()?]))
     };
     let relations = VOCABULARY.iter().flatten().map(|(code, [en, fr, _])| (("relation", *code), [*en, *fr]));
-    let files = [include_str!("terms.tsv"), include_str!("pages/audit/terms.tsv")];
+    let files = [include_str!("terms.tsv"), include_str!("../pages/audit/terms.tsv")];
     files.into_iter().flat_map(str::lines).filter_map(row).chain(relations).collect()
 });
 

@@ -1,7 +1,7 @@
 //! The names of states inside a sentence, with their articles and prepositions.
 
 use crate::language::Language;
-use crate::texts::begins_with_vowel;
+use crate::language::texts::begins_with_vowel;
 
 /// The codes of the names that take "the" in English.
 const WITH_THE: &str =
