@@ -8,7 +8,7 @@ use comity_client::answer::{Approval, BatchItem};
 use comity_client::signing::ItemSignature;
 use tokio::task::spawn_blocking;
 
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;
 

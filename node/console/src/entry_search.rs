@@ -9,7 +9,7 @@ use comity_core::messages::reason::Reason;
 use comity_core::subjects::subject::Subject;
 use futures::future::try_join_all;
 
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 /// How many results of a search a form offers.

@@ -32,23 +32,20 @@ mod case;
 mod consequences;
 mod entry_search;
 mod erasure_residue;
-mod field_problem;
 mod gist;
 mod inquiry_facts;
 mod language;
 mod layout;
 mod links;
+mod messages;
 mod motion;
 mod no_access;
-mod node_warning;
 mod obstacle;
 mod pages;
 mod people;
 mod permission;
-mod problem;
 mod publications;
 mod record_words;
-mod refusals;
 mod reviews;
 mod roster;
 mod server;
@@ -60,9 +57,6 @@ mod tour;
 mod tour_bar;
 mod tour_stops;
 mod translations;
-#[cfg(test)]
-mod troubleshooting_tests;
-mod unverified;
 
 pub use comity_design::Emblem;
 

@@ -15,7 +15,7 @@ use crate::layout::frame::Frame;
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::Form;
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::server::fields::is_own;
 use crate::server::guard::CheckedRequest;
 use crate::server::person::Person;

@@ -3,9 +3,9 @@
 use comity_client::answer::{PublicLeaf, Publication};
 use comity_core::list::EntryId;
 
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
+use crate::messages::unverified;
 use crate::server::request_context::RequestContext;
-use crate::unverified;
 
 /// How many publications about one entry are shown.
 const LEAVES_MAX: usize = 1_000;

@@ -3,7 +3,7 @@
 use comity_client::answer::{MemberStatus, NodeStatus, Roster};
 use comity_core::MemberId;
 
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 /// All active ones except the person's own, sorted by name.

@@ -13,7 +13,7 @@ use crate::case::{self, Case, source_record, subject_facts};
 use crate::language::texts::{fill, texts};
 use crate::language::{Language, plain};
 use crate::layout::parts::{Cell, Fact, Run, Tone};
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 texts! { pub(crate) struct Words {

@@ -8,8 +8,8 @@ use comity_core::signatures::dsse::EnvelopeSignature;
 
 use crate::language::texts::{fill, texts};
 use crate::layout::page::Done;
+use crate::messages::problem::Problem;
 use crate::pages::approvals::cautions::{marking, of_approval_in_full};
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {

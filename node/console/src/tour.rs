@@ -13,7 +13,7 @@ use crate::layout::frame::{Frame, TOUR};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::Form;
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::server::guard::CheckedRequest;
 use crate::server::request_context::{REQUEST_ID, TOKEN};
 use crate::server::secrets::FormOf;

@@ -5,7 +5,7 @@ use comity_core::list::EntryId;
 use comity_core::records::proposal::{PublicPart, Translation};
 
 use crate::case::{Case, translation_label};
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::publications::publications;
 use crate::server::request_context::RequestContext;
 

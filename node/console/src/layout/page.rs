@@ -8,7 +8,7 @@ use comity_core::messages::rpc::Rpc;
 use crate::language::Language;
 use crate::layout::marking::HighestMarking;
 use crate::layout::parts::{Caution, Cell};
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 /// One page.

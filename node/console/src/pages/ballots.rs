@@ -24,7 +24,7 @@ use self::open::{groups, open_ballots};
 use self::words::Words;
 use crate::layout::page::{Page, PageContent};
 use crate::layout::parts::{Cell, Listing, Search, Table};
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 pub(super) const PAGES: &[Page] = &[

@@ -30,8 +30,8 @@ use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Page, PageContent};
 use crate::layout::parts::{Actions, Cell, Event, Stages, Table};
 use crate::links::name_links;
+use crate::messages::problem::Problem;
 use crate::motion::kind_of;
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 pub(super) const PAGES: &[Page] = &[

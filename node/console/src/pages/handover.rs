@@ -15,7 +15,7 @@ use crate::language::time_zone;
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, Page, PageContent};
 use crate::layout::parts::{Cell, Choice, CompleteForm, Confirm, Item, Table};
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;
 

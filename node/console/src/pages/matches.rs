@@ -13,8 +13,8 @@ use crate::case::source_record;
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Page, PageContent};
 use crate::layout::parts::{Cell, Table};
+use crate::messages::problem::Problem;
 use crate::pages::list_work::{ListingsPage, MATCHES_PATH, PAIR_PATH, Sections, pair_address};
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 pub(super) const PAGES: &[Page] = &[

@@ -10,8 +10,8 @@ use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Page, PageContent};
 use crate::layout::parts::{Cell, Table, Tone};
+use crate::messages::problem::Problem;
 use crate::pages::list_work::{LISTS_PATH, ListingsPage, Sections};
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::side_by_side::changes;
 

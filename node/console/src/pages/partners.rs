@@ -24,7 +24,7 @@ use crate::language::texts::texts;
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Page, PageContent};
 use crate::layout::parts::{Cell, Listing, Table, Tone};
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::roster;
 use crate::server::request_context::RequestContext;
 

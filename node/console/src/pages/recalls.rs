@@ -12,7 +12,7 @@ use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Page, PageContent};
 use crate::layout::parts::{Cell, Fact, Table};
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::roster;
 use crate::server::request_context::RequestContext;
 

@@ -10,7 +10,7 @@ use crate::language::{Language, capitalised};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Cell, CompleteForm, Fact, Item, Listing};
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 texts! { pub(super) struct Words {

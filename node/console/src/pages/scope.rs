@@ -14,8 +14,8 @@ use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, Page, PageContent};
 use crate::layout::parts::{Cell, Choice, Choices, CompleteForm, Confirm, Item, Table};
+use crate::messages::problem::Problem;
 use crate::pages::list_work::{SCOPE_PATH, Sections, neighbours};
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {

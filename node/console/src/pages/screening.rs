@@ -14,7 +14,7 @@ use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, Page, PageContent};
 use crate::layout::parts::{Choice, Form, Item, Table};
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 pub(super) const PAGES: &[Page] = &[Page {

@@ -16,7 +16,7 @@ use crate::language::texts::texts;
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Page, PageContent};
 use crate::layout::parts::{Cell, Fact, Listing, Table};
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;
 

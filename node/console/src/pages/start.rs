@@ -13,8 +13,8 @@ use super::tasks::{self, TaskTable};
 use crate::language::texts::{fill, texts};
 use crate::layout::page::{Page, PageContent};
 use crate::layout::parts::{Cell, Table};
-use crate::node_warning;
-use crate::problem::Problem;
+use crate::messages::node_warning;
+use crate::messages::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 pub(super) const PAGES: &[Page] = &[Page {

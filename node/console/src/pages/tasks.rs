@@ -17,7 +17,7 @@ use crate::language::time_zone;
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Page, PageContent};
 use crate::layout::parts::{Cell, CompleteForm, Item, NextPage, Table};
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;
 

@@ -14,7 +14,7 @@ use crate::language::Language;
 use crate::layout::frame::Frame;
 use crate::layout::page::{File, Page, PageContent};
 use crate::layout::search_texts;
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::server::cookies::with_language;
 use crate::server::fields::{Fields, address};
 use crate::server::guard::CheckedRequest;

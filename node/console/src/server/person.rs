@@ -10,7 +10,7 @@ use comity_core::{MemberId, Role};
 use comity_system::known_lists::known_at_desk;
 use tokio::sync::Mutex;
 
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 
 /// People do not wait longer for a call, except for imports and sets.
 pub const CALLING: Calling = Calling { timeout: Duration::from_secs(30), stale_ok: false, long_calls_ok: true };

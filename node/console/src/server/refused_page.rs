@@ -2,7 +2,7 @@
 
 use comity_client::answer::PageRefusal;
 
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 /// `page` is the pattern of the address.

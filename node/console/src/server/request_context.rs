@@ -10,7 +10,7 @@ use comity_core::approvals::approval::ApprovalId;
 
 use crate::language::Language;
 use crate::layout::parts::{Choice, Choices, Field, Form, NextPage, Search};
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::reviews::Review;
 use crate::server::fields::Fields;
 use crate::server::person::Person;

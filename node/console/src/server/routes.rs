@@ -13,7 +13,7 @@ use comity_core::Role;
 use crate::language::Language;
 use crate::layout::branding;
 use crate::layout::frame::{Frame, SIGN_OUT, TOUR};
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::server::answer::{answer, missing};
 use crate::server::cookies::{COOKIE, with_cookie, with_language};
 use crate::server::fields::is_own;

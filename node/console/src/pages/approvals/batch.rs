@@ -16,8 +16,8 @@ use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Cell, Fact, Item, Listing, Table};
+use crate::messages::problem::Problem;
 use crate::pages::review_reasons;
-use crate::problem::Problem;
 use crate::reviews::Review;
 use crate::server::request_context::RequestContext;
 

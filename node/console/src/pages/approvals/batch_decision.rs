@@ -7,7 +7,7 @@ use comity_core::approvals::approval::ApprovalId;
 use super::endings;
 use crate::batch_signatures;
 use crate::language::texts::{fill, texts};
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::reviews::Review;
 use crate::server::request_context::RequestContext;
 

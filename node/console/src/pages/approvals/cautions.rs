@@ -14,7 +14,7 @@ use crate::language::Language;
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::Caution;
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 /// Warnings in words. Those that say the same are under one heading, and no sentence is there twice.

@@ -24,8 +24,8 @@ use crate::case::Case;
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Change, Fact, Row, Table, Tone, facts_of};
+use crate::messages::problem::Problem;
 use crate::pages::{partners, staff};
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::text_change::TextChange;
 

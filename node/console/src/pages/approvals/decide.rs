@@ -8,7 +8,7 @@ use comity_core::signatures::dsse::EnvelopeSignature;
 use super::{batch_decision, endings};
 use crate::language::texts::{fill, texts};
 use crate::layout::page::Done;
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;
 

@@ -3,7 +3,7 @@
 use comity_client::answer::Approval;
 
 use crate::language::texts::texts;
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 /// The hidden field that says how many ballots the approval was shown to end.

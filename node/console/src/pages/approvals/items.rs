@@ -16,7 +16,7 @@ use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Caution, Cell, Form, NextPage};
 use crate::links::name_links;
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::translations;
 

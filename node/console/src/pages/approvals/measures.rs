@@ -8,7 +8,7 @@ use comity_core::subjects::subject::Slug;
 
 use crate::language::texts::{fill, texts};
 use crate::layout::parts::Cell;
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {

@@ -8,8 +8,8 @@ use comity_core::records::document::LinkTarget;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::parts::{Cell, Fact};
+use crate::messages::problem::Problem;
 use crate::pages::related;
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {

@@ -8,8 +8,8 @@ use crate::erasure_residue;
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Fact};
+use crate::messages::problem::Problem;
 use crate::pages::record_page::{address_of, name_of};
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {

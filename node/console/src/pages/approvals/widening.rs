@@ -13,10 +13,10 @@ use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::parts::{Cell, Change, Listing, Row, Table, Tone};
+use crate::messages::problem::Problem;
 use crate::pages::partners;
 use crate::pages::record_page::name_of;
 use crate::permission::Access;
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 texts! { pub(super) struct Words {

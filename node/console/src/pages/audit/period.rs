@@ -9,7 +9,7 @@ use jiff::{SignedDuration, Timestamp};
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::language::time_zone;
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::server::fields::Fields;
 
 texts! { struct Words {

@@ -12,7 +12,7 @@ use super::unverified::not_proven;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::server::fields::address;
 use crate::server::log_readings::{LogReadings, Progress, State};
 use crate::server::request_context::RequestContext;

@@ -19,7 +19,7 @@ use crate::language::texts::texts;
 use crate::language::time_zone;
 use crate::layout::page::Done;
 use crate::layout::parts::{Choice, Item};
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::roster;
 use crate::server::fields::{Fields, address};
 use crate::server::request_context::RequestContext;

@@ -23,7 +23,7 @@ use crate::language::time_zone;
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{CompleteForm, Confirm, Fact, Item, Table};
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 /// The hidden field with what is signed off.

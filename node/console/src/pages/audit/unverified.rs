@@ -7,7 +7,7 @@ use comity_client::log_trust::NotProven;
 
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 
 texts! { struct Words {
     truncated: "the answer is incomplete", "la réponse est incomplète";

@@ -8,7 +8,7 @@ use comity_core::messages::reason::Reason;
 use super::read::read;
 use crate::language::texts::texts;
 use crate::layout::page::Done;
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;
 

@@ -3,7 +3,7 @@
 use comity_client::answer::{Ballot, Titles};
 
 use crate::layout::marking::HighestMarking;
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 /// Gives each such ballot the title of its proposal, if the reader still holds that. Returns the marking of the

@@ -3,7 +3,7 @@
 use comity_client::answer::{Ballot, BallotFilter};
 use comity_core::list::tabled_together::tabled_together;
 
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 /// How many open ballots are read: those of several full sets.

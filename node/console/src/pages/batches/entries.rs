@@ -15,11 +15,11 @@ use crate::language::texts::texts;
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, Choice, Confirm, Table, Tone};
+use crate::messages::problem::Problem;
 use crate::pages::approvals::cautions;
 use crate::pages::editor::marking;
 use crate::pages::gaps::found as gaps;
 use crate::pages::review_reasons;
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {

@@ -14,8 +14,8 @@ use crate::language::texts::texts;
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, Confirm, Table, Tone};
+use crate::messages::problem::Problem;
 use crate::pages::list::attach;
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {

@@ -14,8 +14,8 @@ use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, Table};
+use crate::messages::problem::Problem;
 use crate::pages::approvals::item_words::address_of;
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {

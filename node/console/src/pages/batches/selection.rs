@@ -10,7 +10,7 @@ use comity_core::approvals::approval::ApprovalKind;
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Confirm, Field, Form, Item, Listing, Table, Tone};
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;
 

@@ -16,9 +16,9 @@ use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, Choice, Confirm, Table};
+use crate::messages::problem::Problem;
 use crate::pages::ballots::open::open_ballots;
 use crate::pages::ballots::{self, position};
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;
 

@@ -8,7 +8,7 @@ use comity_core::list::entry_graph::EndStatus;
 use super::file::CaseFile;
 use crate::language::texts::{fill, texts};
 use crate::layout::parts::Cell;
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {

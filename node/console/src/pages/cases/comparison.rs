@@ -10,8 +10,8 @@ use super::file::CaseFile;
 use crate::entry_search;
 use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Change};
+use crate::messages::problem::Problem;
 use crate::pages::proposals::show::{Guess, GuessedEntry};
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::text_change::TextChange;
 

@@ -13,8 +13,8 @@ use comity_core::{RecordId, RecordKind, Role};
 use futures::try_join;
 
 use crate::layout::marking::HighestMarking;
+use crate::messages::problem::Problem;
 use crate::pages::related::{about, of_case};
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 /// INVARIANT: only the record in `opened` is opened here, and the page shows it. Of the others, only titles are read.

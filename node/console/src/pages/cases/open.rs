@@ -9,12 +9,12 @@ use super::file::CaseFile;
 use crate::language::texts::{fill, texts};
 use crate::language::{Language, capitalised};
 use crate::layout::parts::Cell;
+use crate::messages::problem::Problem;
 use crate::motion::kind_of;
 use crate::pages::ballots::next;
 use crate::pages::requests;
 use crate::pages::tasks::sentence::{self, Sentence};
 use crate::pages::tasks::{self, deadline};
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 texts! { pub(super) struct Words {

@@ -11,7 +11,7 @@ use crate::case::{self, event_cell};
 use crate::entry_search;
 use crate::language::texts::texts;
 use crate::layout::parts::{Cell, Fact};
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::publications::publications;
 use crate::server::request_context::RequestContext;
 

@@ -10,10 +10,10 @@ use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Cell, Table, Tone};
+use crate::messages::problem::Problem;
 use crate::pages::approvals;
 use crate::pages::record_page::{self, RecordPage};
 use crate::pages::tasks::sentence::dossier_change;
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 texts! { pub(super) struct Words {

@@ -15,9 +15,9 @@ use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, File, PageContent};
 use crate::layout::parts::{Cell, CompleteForm, Confirm, Table};
+use crate::messages::problem::Problem;
 use crate::pages::approvals;
 use crate::pages::record_page::RecordPage;
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 texts! { pub(super) struct Words {

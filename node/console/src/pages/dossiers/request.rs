@@ -12,10 +12,10 @@ use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Choice, CompleteForm, Confirm, Item};
+use crate::messages::problem::Problem;
 use crate::pages::editor::reader::Reader;
 use crate::pages::record_page::{self, RecordPage};
 use crate::pages::{approvals, list};
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;
 

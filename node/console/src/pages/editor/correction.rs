@@ -8,7 +8,7 @@ use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::page::Done;
 use crate::layout::parts::{Confirm, Preferred};
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;
 

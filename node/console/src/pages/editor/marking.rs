@@ -11,7 +11,7 @@ use crate::language::Language;
 use crate::language::texts::texts;
 use crate::layout::marking::HighestMarking;
 use crate::layout::parts::{Cell, Choice, Item};
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::roster;
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;

@@ -5,7 +5,7 @@ use comity_core::subjects::subject::Slug;
 use super::lines::{self, Line};
 use crate::language::Language;
 use crate::language::texts::texts;
-use crate::problem::{FormError, Problem, invalid_field};
+use crate::messages::problem::{FormError, Problem, invalid_field};
 use crate::server::fields::Fields;
 use crate::server::request_context::is_within;
 

@@ -15,7 +15,7 @@ use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Confirm, Form, Item, Section, field_id};
-use crate::problem::{Problem, invalid_field};
+use crate::messages::problem::{Problem, invalid_field};
 use crate::roster;
 use crate::server::fields::{address, is_own};
 use crate::server::request_context::{RequestContext, is_within};

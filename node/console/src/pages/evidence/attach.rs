@@ -13,10 +13,10 @@ use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, Choice, CompleteForm, Confirm, Item, Search};
+use crate::messages::problem::Problem;
 use crate::pages::editor::task_list::{self, is_editable, share_warning};
 use crate::pages::editor::{correction, step_page};
 use crate::pages::record_page::own_evidence;
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 texts! { pub(super) struct Words {

@@ -12,9 +12,9 @@ use crate::language::texts::texts;
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, Confirm, Fact, Field, Form, Tone};
+use crate::messages::problem::Problem;
 use crate::pages::proposals::record::record_of;
 use crate::pages::record_page::{RecordPage, page_of};
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {

@@ -8,8 +8,8 @@ use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, CompleteForm, Confirm};
+use crate::messages::problem::Problem;
 use crate::pages::record_page::{RecordPage, own_evidence};
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {

@@ -1,10 +1,10 @@
 //! Edits an own evidence reference by its task list.
 
 use crate::layout::page::{Done, PageContent};
+use crate::messages::problem::Problem;
 use crate::pages::editor::step_page::StepPage;
 use crate::pages::editor::task_list;
 use crate::pages::record_page::own_evidence;
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {

@@ -12,8 +12,8 @@ use super::targets::{self, ABOUT, Target};
 use crate::language::texts::{fill, texts};
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Choice, Choices, Confirm, Field, Form, Item, Section};
+use crate::messages::problem::{Problem, invalid_field};
 use crate::pages::editor::marking;
-use crate::problem::{Problem, invalid_field};
 use crate::server::request_context::RequestContext;
 
 texts! { pub(super) struct Words {

@@ -10,10 +10,10 @@ use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Listing, Search};
+use crate::messages::problem::Problem;
 use crate::pages::editor::step::Draft as _;
 use crate::pages::editor::task_list::is_editable;
 use crate::pages::related;
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {

@@ -12,12 +12,12 @@ use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Actions, Cell, CompleteForm, Fact, Item};
+use crate::messages::problem::Problem;
 use crate::pages::editor::{marking, sources};
 use crate::pages::partners::held;
 use crate::pages::proposals::record::{record_of, shares, terms};
 use crate::pages::proposals::share;
 use crate::pages::{record_actions, related};
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {

@@ -6,7 +6,7 @@ use comity_client::answer::{Gap, GapFilter};
 use super::found;
 use crate::language::Language;
 use crate::language::texts::texts;
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 texts! { pub(super) struct Words {

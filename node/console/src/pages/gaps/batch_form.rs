@@ -16,10 +16,10 @@ use crate::language::texts::fill;
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, Page, PageContent};
 use crate::layout::parts::Confirm;
+use crate::messages::problem::Problem;
 use crate::pages::batches::report;
 use crate::pages::batches::selection::{Check, Choose, IDS, Selection};
 use crate::pages::list_work::{GAPS_PATH, gaps_link};
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 pub(super) const fn page(batch: Batch, call: &'static Rpc) -> Page {

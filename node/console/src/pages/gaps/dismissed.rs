@@ -12,8 +12,8 @@ use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, CompleteForm, Confirm, FormPage, Table};
+use crate::messages::problem::Problem;
 use crate::pages::list_work::{ListingsPage, gap_address, gaps_link};
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {

@@ -14,10 +14,10 @@ use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, Choice, Item, Table};
+use crate::messages::problem::Problem;
 use crate::pages::batches::report::{Report, sign_by_command};
 use crate::pages::list::attach;
 use crate::pages::list_work::{gap_address, gaps_link};
-use crate::problem::Problem;
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;
 

@@ -7,7 +7,7 @@ use comity_client::{GapStep, GapSteps};
 use comity_core::list::EntryId;
 use futures::try_join;
 
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 /// The names after `?` that select gaps by their kind, by their id and by a programme.

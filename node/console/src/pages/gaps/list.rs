@@ -13,8 +13,8 @@ use crate::language::texts::texts;
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Cell, Listing, Search};
+use crate::messages::problem::Problem;
 use crate::pages::list_work::{GAPS_PATH, Sections, neighbours};
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {

@@ -9,8 +9,8 @@ use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Cell, Table, Tone};
+use crate::messages::problem::Problem;
 use crate::pages::list_work::{ListingsPage, gap_address, gaps_link};
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {

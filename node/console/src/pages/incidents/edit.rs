@@ -7,12 +7,12 @@ use comity_core::{Marking, Role, Tier};
 use super::form;
 use crate::language::texts::texts;
 use crate::layout::page::{Done, PageContent};
+use crate::messages::problem::Problem;
 use crate::pages::editor::input::Group;
 use crate::pages::editor::reader::Reader;
 use crate::pages::editor::step::Draft as _;
 use crate::pages::editor::step_page::{StepForm, StepPage, created};
 use crate::pages::editor::{marking, task_list};
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {

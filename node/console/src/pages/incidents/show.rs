@@ -12,12 +12,12 @@ use crate::language::{Language, capitalised};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Actions, Cell, CompleteForm, Fact, Item, Table, Tone};
+use crate::messages::problem::Problem;
 use crate::pages::editor::{marking, occurrence, sources};
 use crate::pages::partners::held;
 use crate::pages::proposals::record::{shares, terms};
 use crate::pages::proposals::share;
 use crate::pages::{record_actions, related};
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {

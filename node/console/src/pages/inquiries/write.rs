@@ -11,6 +11,7 @@ use crate::language::time_zone;
 use crate::language::{Language, capitalised};
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::Choice;
+use crate::messages::problem::Problem;
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::reader::Reader;
 use crate::pages::editor::step::{Draft, State, Step};
@@ -18,7 +19,6 @@ use crate::pages::editor::step_page::{StepForm, StepPage, created};
 use crate::pages::editor::{lines, marking, occurrence, task_list};
 use crate::pages::proposals::share;
 use crate::pages::record_page::for_operator;
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::{inquiry_facts, roster};
 

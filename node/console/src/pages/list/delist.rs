@@ -9,8 +9,8 @@ use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Choice, CompleteForm, Confirm, FormPage};
+use crate::messages::problem::Problem;
 use crate::pages::approvals::cautions::ballot_in_the_way;
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;
 

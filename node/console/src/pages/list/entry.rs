@@ -8,7 +8,7 @@ use super::words;
 use crate::language::Language;
 use crate::language::texts::texts;
 use crate::layout::parts::{Cell, Tone};
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {

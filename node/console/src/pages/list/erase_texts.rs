@@ -12,7 +12,7 @@ use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Choice, CompleteForm, Confirm, FormPage};
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::publications::publications;
 use crate::server::request_context::RequestContext;
 

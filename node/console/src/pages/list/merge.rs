@@ -12,9 +12,9 @@ use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, Choice, CompleteForm, Confirm, Item, Search};
+use crate::messages::problem::Problem;
 use crate::pages::approvals::cautions::ballot_in_the_way;
 use crate::pages::list_work::pair_address;
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::side_by_side::SideBySide;
 

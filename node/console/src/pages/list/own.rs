@@ -8,9 +8,9 @@ use super::entry::{breadcrumbs, entry_of, name};
 use crate::language::texts::{fill, texts};
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{CompleteForm, Confirm, FormPage};
+use crate::messages::problem::Problem;
 use crate::pages::editor::marking;
 use crate::pages::review_reasons;
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;
 

@@ -14,9 +14,9 @@ use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Cell, Change, Fact, Listing};
 use crate::links::name_links;
+use crate::messages::problem::Problem;
 use crate::pages::case_part::CasePart;
 use crate::pages::related::add_evidence;
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::translations;
 

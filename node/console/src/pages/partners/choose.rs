@@ -5,7 +5,7 @@ use super::form;
 use super::policy::{PartnerPolicy, ensure_officer};
 use crate::language::texts::{fill, texts};
 use crate::layout::page::{Done, PageContent};
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {

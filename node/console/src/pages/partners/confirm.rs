@@ -10,8 +10,8 @@ use crate::language::texts::texts;
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, CompleteForm, Confirm, Item};
-use crate::node_warning;
-use crate::problem::Problem;
+use crate::messages::node_warning;
+use crate::messages::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 pub(in crate::pages) const PATH: &str = "/confirm-policies";

@@ -8,8 +8,8 @@ use crate::language::Language;
 use crate::language::texts::texts;
 use crate::language::time_zone;
 use crate::layout::parts::{Choice, Choices, Field, Form};
+use crate::messages::problem::Problem;
 use crate::permission::{Access, Records};
-use crate::problem::Problem;
 use crate::server::fields::{Fields, address};
 use crate::server::request_context::RequestContext;
 

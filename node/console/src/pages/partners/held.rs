@@ -10,8 +10,8 @@ use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Cell, Fact, Listing, Table, Tone};
+use crate::messages::problem::Problem;
 use crate::pages::record_page::{RecordPage, address_of, name_of};
-use crate::problem::Problem;
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;
 

@@ -6,8 +6,8 @@ use comity_core::{MemberId, Role};
 use crate::language::Language;
 use crate::language::texts::texts;
 use crate::layout::parts::{Cell, Tone};
+use crate::messages::problem::Problem;
 use crate::permission::Access;
-use crate::problem::Problem;
 use crate::roster;
 use crate::server::request_context::RequestContext;
 

@@ -11,9 +11,9 @@ use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, CompleteForm, Confirm, Fact, Item, Listing, Table};
+use crate::messages::problem::Problem;
 use crate::pages::approvals::cautions;
 use crate::permission::Access;
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;
 

@@ -10,7 +10,7 @@ use super::policy::PartnerPolicy;
 use crate::language::texts::{fill, texts};
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Fact, Listing};
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::roster;
 use crate::server::request_context::RequestContext;
 

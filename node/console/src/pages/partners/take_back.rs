@@ -11,8 +11,8 @@ use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Choice, CompleteForm, Confirm};
+use crate::messages::problem::Problem;
 use crate::pages::record_page::{self, RecordPage, name_of};
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;
 

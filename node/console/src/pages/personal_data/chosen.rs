@@ -9,9 +9,9 @@ use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, File, PageContent};
 use crate::layout::parts::{Cell, Choice, CompleteForm, Confirm, Fact, Item};
+use crate::messages::problem::Problem;
 use crate::pages::record_actions::erase::{next_step, remaining};
 use crate::pages::record_page::{self, RecordPage, address_of};
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::{erasure_residue, signatures};
 

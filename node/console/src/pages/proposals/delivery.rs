@@ -7,8 +7,8 @@ use comity_core::{MemberId, Role};
 use crate::language::capitalised;
 use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Tone};
+use crate::messages::problem::Problem;
 use crate::pages::asked::Asked;
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {

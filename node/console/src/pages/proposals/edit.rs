@@ -16,12 +16,12 @@ use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::Cell;
+use crate::messages::problem::Problem;
 use crate::pages::editor::input::Group;
 use crate::pages::editor::reader::Reader;
 use crate::pages::editor::step::{Draft as _, State};
 use crate::pages::editor::step_page::{StepForm, StepPage, created};
 use crate::pages::editor::{marking, task_list};
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {

@@ -9,9 +9,9 @@ use comity_core::{MemberId, Role, VersionId};
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Fact, Tone};
+use crate::messages::problem::Problem;
 use crate::no_access;
 use crate::pages::partners::held;
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 /// The record in the address.

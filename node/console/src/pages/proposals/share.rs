@@ -17,9 +17,9 @@ use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, Choice, CompleteForm, Confirm, Item};
+use crate::messages::problem::Problem;
 use crate::pages::editor::marking;
 use crate::pages::last_day;
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::{roster, signatures};
 

@@ -17,10 +17,10 @@ use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Cell, Change, Fact, Item};
 use crate::links::name_links;
+use crate::messages::problem::Problem;
 use crate::pages::case_part::CasePart;
 use crate::pages::partners::held;
 use crate::pages::record_actions;
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::translations;
 

@@ -8,8 +8,8 @@ use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Cell, Fact, Table, Tone};
+use crate::messages::problem::Problem;
 use crate::pages::record_page::{self, RecordPage, address_of};
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {

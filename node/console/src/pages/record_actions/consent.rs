@@ -8,10 +8,10 @@ use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{CompleteForm, Confirm};
+use crate::messages::problem::Problem;
 use crate::pages::last_day;
 use crate::pages::proposals::record::terms;
 use crate::pages::record_page::{self, RecordPage};
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;
 

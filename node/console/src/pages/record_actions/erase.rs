@@ -12,8 +12,8 @@ use crate::language::{Language, capitalised};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, Choice, CompleteForm, Confirm, Fact};
+use crate::messages::problem::Problem;
 use crate::pages::record_page::{self, RecordPage, address_of, for_operator};
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::{erasure_residue, signatures};
 

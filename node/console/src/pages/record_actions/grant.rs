@@ -6,8 +6,8 @@ use comity_core::RecordKind;
 use super::release::{terms_page, typed_terms};
 use crate::language::texts::texts;
 use crate::layout::page::{Done, PageContent};
+use crate::messages::problem::Problem;
 use crate::pages::record_page::{for_operator, page_of};
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;
 

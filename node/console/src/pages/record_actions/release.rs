@@ -8,9 +8,9 @@ use crate::language::texts::{fill, texts};
 use crate::language::{Language, capitalised};
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Choice, CompleteForm, Confirm, Item};
+use crate::messages::problem::{Problem, invalid_field};
 use crate::pages::last_day;
 use crate::pages::record_page::{self, RecordPage, for_operator};
-use crate::problem::{Problem, invalid_field};
 use crate::server::request_context::RequestContext;
 use crate::{roster, signatures};
 

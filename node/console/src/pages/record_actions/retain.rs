@@ -7,9 +7,9 @@ use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{CompleteForm, Confirm};
+use crate::messages::problem::Problem;
 use crate::pages::recalls::received;
 use crate::pages::record_page::{self, RecordPage, address_of, name_of};
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;
 

@@ -6,8 +6,8 @@ use comity_core::{MemberId, RecordKind};
 use crate::language::texts::{fill, texts};
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, CompleteForm, Confirm};
+use crate::messages::problem::Problem;
 use crate::pages::record_page::{RecordPage, page_of, with_grants};
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;
 

@@ -12,8 +12,8 @@ use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, Choice, CompleteForm, Confirm, Fact, Tone};
+use crate::messages::problem::Problem;
 use crate::pages::record_page::{self, RecordPage, address_of, name_of};
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;
 

@@ -13,8 +13,8 @@ use comity_core::{MemberId, RecordId, RecordKind};
 use crate::language::Language;
 use crate::language::texts::texts;
 use crate::layout::parts::{Cell, Tone};
+use crate::messages::problem::Problem;
 use crate::pages::record_page;
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 /// How many pending approvals are searched.

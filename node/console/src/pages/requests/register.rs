@@ -7,8 +7,8 @@ use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{CompleteForm, Confirm, FormPage};
+use crate::messages::problem::Problem;
 use crate::pages::list::breadcrumbs;
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;
 

@@ -11,7 +11,7 @@ use comity_core::{MemberId, RecordId, RecordKind};
 use super::words::Words;
 use crate::language::Language;
 use crate::layout::parts::{Cell, Tone};
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 /// Why the other state does not see a request, or its refusal, that two people decided to send.

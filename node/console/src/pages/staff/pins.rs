@@ -12,7 +12,7 @@ use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, Change, CompleteForm, Confirm, Fact, Item, Row, Table};
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 pub(super) const PATH: &str = "/staff/keys";

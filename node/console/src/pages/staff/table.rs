@@ -7,7 +7,7 @@ use comity_core::records::clearance::People;
 use crate::language::texts::texts;
 use crate::layout::page::Done;
 use crate::layout::parts::{CompleteForm, Confirm, Item};
-use crate::problem::{Problem, invalid_field};
+use crate::messages::problem::{Problem, invalid_field};
 use crate::server::request_context::RequestContext;
 use crate::signatures;
 

@@ -7,7 +7,7 @@ use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::page::Done;
 use crate::layout::parts::{Cell, Choice, CompleteForm, Confirm, Form};
-use crate::problem::Problem;
+use crate::messages::problem::Problem;
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;
 

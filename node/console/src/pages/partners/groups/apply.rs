@@ -11,11 +11,11 @@ use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, Fact, Table};
+use crate::messages::problem::Problem;
 use crate::pages::approvals::cautions;
 use crate::pages::partners::policy::{InForce, ensure_officer};
 use crate::pages::partners::{form, preview};
 use crate::permission::Access;
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 use crate::signatures;
 

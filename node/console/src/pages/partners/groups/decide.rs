@@ -9,8 +9,8 @@ use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Choice, CompleteForm, Confirm, Item};
+use crate::messages::problem::{Problem, invalid_field};
 use crate::pages::partners::policy::{InForce, ensure_officer};
-use crate::problem::{Problem, invalid_field};
 use crate::server::request_context::RequestContext;
 use crate::signatures;
 

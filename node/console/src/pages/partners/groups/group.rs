@@ -6,8 +6,8 @@ use comity_core::members::party_group::{GroupName, PartyGroup};
 
 use crate::language::Language;
 use crate::language::texts::texts;
+use crate::messages::problem::Problem;
 use crate::pages::partners::policy::{InForce, partners_breadcrumb};
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {

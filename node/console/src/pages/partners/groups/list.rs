@@ -11,8 +11,8 @@ use crate::language::texts::texts;
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Cell, Listing, Table, Tone};
+use crate::messages::problem::Problem;
 use crate::pages::partners::policy::partners_breadcrumb;
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {

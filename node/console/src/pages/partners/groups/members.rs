@@ -12,8 +12,8 @@ use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Choice, CompleteForm, Confirm, FormPage, Item};
+use crate::messages::problem::{FormError, Problem, invalid_field};
 use crate::pages::partners::policy::ensure_officer;
-use crate::problem::{FormError, Problem, invalid_field};
 use crate::roster;
 use crate::server::request_context::RequestContext;
 

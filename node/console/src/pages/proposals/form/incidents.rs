@@ -12,11 +12,11 @@ use crate::case::incident_cell;
 use crate::language::capitalised;
 use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Choice};
+use crate::messages::problem::Problem;
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::reader::Reader;
 use crate::pages::editor::step::Context;
 use crate::pages::editor::{marking, occurrence};
-use crate::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {

@@ -10,7 +10,7 @@ use comity_core::values::code::Code as _;
 
 use crate::language::Language;
 
-const REASONS: &str = include_str!("../../core/src/messages/reason.rs");
+const REASONS: &str = include_str!("../../../core/src/messages/reason.rs");
 
 fn meaning(reason: Reason) -> String {
     let before = REASONS.lines().take_while(|line| !line.contains(&format!("\"{reason}\""))).last().unwrap();

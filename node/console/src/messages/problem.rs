@@ -11,7 +11,7 @@ use comity_core::messages::reason::Reason;
 
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
-use crate::unverified;
+use crate::messages::unverified;
 
 /// The beginning of the names of fields in a document. Forms use the names without it.
 const DOCUMENT: &str = "document.";

@@ -1,0 +1,9 @@
+//! The sentences for errors, refusals and warnings.
+
+pub(crate) mod field_problem;
+pub(crate) mod node_warning;
+pub(crate) mod problem;
+pub(crate) mod refusals;
+#[cfg(test)]
+mod troubleshooting_tests;
+pub(crate) mod unverified;
