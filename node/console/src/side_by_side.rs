@@ -9,11 +9,11 @@ use comity_core::subjects::subject::SourceRecord;
 use comity_core::text::word_runs::between_spaces;
 use comity_core::values::edtf::DateRange;
 
-use crate::case::{self, Case, source_record, subject_facts};
 use crate::language::texts::{fill, texts};
 use crate::language::{Language, plain};
 use crate::layout::parts::{Cell, Fact, Run, Tone};
 use crate::messages::problem::Problem;
+use crate::records::case::{self, Case, source_record, subject_facts};
 use crate::server::request_context::RequestContext;
 
 texts! { pub(crate) struct Words {

@@ -7,10 +7,10 @@ use comity_core::list::consolidated_text::Amendment;
 use comity_core::records::proposal::PublicPart;
 use comity_core::text::sentences::sentences;
 
-use crate::case::{self, Case};
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Change, Row};
+use crate::records::case::{self, Case};
 
 texts! { pub(crate) struct Words {
     stays: "Stays, from a merged entry", "Maintenu, car repris d’une inscription fusionnée";

@@ -1,8 +1,8 @@
 //! What a proposal, an entry or a ballot adds to a case page.
 
-use crate::case::Case;
 use crate::layout::page::PageContent;
 use crate::layout::parts::Cell;
+use crate::records::case::Case;
 
 #[derive(Default)]
 pub(super) struct CasePart {

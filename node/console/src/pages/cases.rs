@@ -24,14 +24,14 @@ use self::today::Today;
 use super::case_part::CasePart;
 use super::proposals::show::Setting;
 use super::{list, proposals, review_reasons, tasks};
-use crate::case::Case;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Page, PageContent};
 use crate::layout::parts::{Actions, Cell, Event, Stages, Table};
-use crate::links::name_links;
 use crate::messages::problem::Problem;
 use crate::motion::kind_of;
+use crate::records::case::Case;
+use crate::records::links::name_links;
 use crate::server::request_context::RequestContext;
 
 pub(super) const PAGES: &[Page] = &[

@@ -12,13 +12,13 @@ use comity_core::records::document::ReadBody;
 use self::words::Words;
 use super::proposals::share;
 use super::record_page::{self, RecordPage, page_of};
-use crate::inquiry_facts::inquiry_facts;
 use crate::language::texts::fill;
 use crate::language::{Language, capitalised};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Page, PageContent};
 use crate::layout::parts::{Cell, Fact, Table, Tone};
 use crate::messages::problem::Problem;
+use crate::records::inquiry_facts::inquiry_facts;
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;
 

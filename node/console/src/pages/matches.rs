@@ -9,12 +9,12 @@ use comity_core::Role;
 use comity_core::messages::rpc::Rpc;
 
 use self::words::{Words, decided, support};
-use crate::case::source_record;
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Page, PageContent};
 use crate::layout::parts::{Cell, Table};
 use crate::messages::problem::Problem;
 use crate::pages::list_work::{ListingsPage, MATCHES_PATH, PAIR_PATH, Sections, pair_address};
+use crate::records::case::source_record;
 use crate::server::request_context::RequestContext;
 
 pub(super) const PAGES: &[Page] = &[

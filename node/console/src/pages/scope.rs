@@ -8,7 +8,6 @@ use comity_core::messages::rpc::Rpc;
 use comity_core::official::scope::{Concern, Preview, Scope};
 use comity_core::subjects::subject::Programme;
 
-use crate::case::source_record;
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
@@ -16,6 +15,7 @@ use crate::layout::page::{Done, Page, PageContent};
 use crate::layout::parts::{Cell, Choice, Choices, CompleteForm, Confirm, Item, Table};
 use crate::messages::problem::Problem;
 use crate::pages::list_work::{SCOPE_PATH, Sections, neighbours};
+use crate::records::case::source_record;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {

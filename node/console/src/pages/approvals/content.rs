@@ -20,12 +20,12 @@ use serde_json::Value;
 use super::stated::stated;
 use super::withheld::Sent;
 use super::{documents, dossier, policies, recall, widening};
-use crate::case::Case;
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Change, Fact, Row, Table, Tone, facts_of};
 use crate::messages::problem::Problem;
 use crate::pages::{partners, staff};
+use crate::records::case::Case;
 use crate::server::request_context::RequestContext;
 use crate::text_change::TextChange;
 

@@ -5,10 +5,10 @@ use comity_core::records::document::{Document, Purpose, ReadBody, Stance};
 use comity_core::{Marking, MemberId, RecordId, RecordKind};
 
 use super::withheld::{self, Sent};
-use crate::inquiry_facts::inquiry_facts;
 use crate::language::Language;
 use crate::language::texts::texts;
 use crate::layout::parts::{Cell, Fact, facts_of};
+use crate::records::inquiry_facts::inquiry_facts;
 
 texts! { struct Words {
     what: "Purpose", "Objet";

@@ -15,10 +15,10 @@ use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Caution, Cell, Form, NextPage};
-use crate::links::name_links;
 use crate::messages::problem::Problem;
+use crate::records::links::name_links;
+use crate::records::translations;
 use crate::server::request_context::RequestContext;
-use crate::translations;
 
 texts! { struct Words {
     position: "Page {} of {}.", "Page {} sur {}.";

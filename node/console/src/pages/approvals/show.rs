@@ -15,12 +15,12 @@ use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Cell, Fact, Item, NextPage, Table};
-use crate::links::name_links;
 use crate::messages::problem::Problem;
 use crate::pages::{requests, review_reasons};
+use crate::records::links::name_links;
+use crate::records::translations;
 use crate::server::request_context::RequestContext;
 use crate::side_by_side::SideBySide;
-use crate::translations;
 
 texts! { struct Words {
     decide_below: "Read the request, then decide at the bottom of this page", "Lisez la demande, puis prononcez-vous au bas de cette page";

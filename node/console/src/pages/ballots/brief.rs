@@ -14,8 +14,6 @@ use super::question::Question;
 use super::read::{read, title};
 use super::show::{rule, what_is_next};
 use super::{answer, brief_subject, names, next, position};
-use crate::case::translation_label;
-use crate::gist::{self, Excerpt};
 use crate::language::texts::{fill, texts};
 use crate::language::{Language, plain};
 use crate::layout::marking::HighestMarking;
@@ -23,9 +21,11 @@ use crate::layout::page::PageContent;
 use crate::layout::parts::{Cell, Choice, Fact};
 use crate::messages::problem::Problem;
 use crate::pages::approvals::cautions::cautions;
+use crate::records::case::translation_label;
+use crate::records::gist::{self, Excerpt};
+use crate::records::translations;
 use crate::server::request_context::RequestContext;
 use crate::text_change::{self, TextChange};
-use crate::translations;
 
 texts! { struct Words {
     print: "Print this page with your browser (Ctrl+P).", "Imprimez cette page avec votre navigateur (Ctrl+P).";

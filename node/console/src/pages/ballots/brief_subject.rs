@@ -3,11 +3,11 @@
 use comity_core::list::EntryId;
 use comity_core::records::proposal::{IncidentMention, PublicPart, SubjectEvent};
 
-use crate::case::{event_cell, incident_cell};
-use crate::gist::Excerpt;
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Fact};
+use crate::records::case::{event_cell, incident_cell};
+use crate::records::gist::Excerpt;
 use crate::text_change::TextChange;
 
 texts! { struct Words {

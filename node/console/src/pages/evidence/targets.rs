@@ -9,9 +9,9 @@ use crate::entry_search::{self, CHOICES_MAX};
 use crate::language::texts::texts;
 use crate::layout::marking::HighestMarking;
 use crate::layout::parts::Cell;
-use crate::links::end_cell;
 use crate::messages::problem::Problem;
 use crate::pages::record_page::{address_of, name_of};
+use crate::records::links::end_cell;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {

@@ -6,12 +6,12 @@ use comity_client::{GapStep, by_change};
 use comity_core::Role;
 use comity_core::official::gaps::{GapKind, MissingDetail, Remedy};
 
-use crate::case::source_record;
-use crate::gist::Excerpt;
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Table, Tone};
 use crate::pages::list_work::gap_address;
+use crate::records::case::source_record;
+use crate::records::gist::Excerpt;
 use crate::server::request_context::RequestContext;
 
 texts! { pub(super) struct Words {

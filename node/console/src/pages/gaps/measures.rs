@@ -3,7 +3,6 @@
 use comity_client::answer::{ComparedMeasure, MeasureParts};
 use comity_core::Role;
 
-use crate::case::source_record;
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
@@ -11,6 +10,7 @@ use crate::layout::page::PageContent;
 use crate::layout::parts::{Cell, Table, Tone};
 use crate::messages::problem::Problem;
 use crate::pages::list_work::{ListingsPage, gap_address, gaps_link};
+use crate::records::case::source_record;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {

@@ -6,7 +6,6 @@ use comity_client::answer::{Gap, GapDrafts, GapFilter, NewDraft};
 use comity_core::official::gaps::GapKind;
 
 use super::{actions, describe, drafts, found};
-use crate::case::source_record;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
@@ -14,6 +13,7 @@ use crate::layout::parts::{Cell, CompleteForm, Confirm, Fact, Item};
 use crate::messages::problem::Problem;
 use crate::pages::list_work::{gap_address, gaps_link};
 use crate::pages::proposals::official;
+use crate::records::case::source_record;
 use crate::server::request_context::RequestContext;
 use crate::side_by_side::designation_facts;
 

@@ -6,7 +6,6 @@ use comity_core::records::document::{Attribution, IncidentRead, LinkTarget, Read
 use comity_core::{RecordKind, Role};
 
 use super::form;
-use crate::case::source_cell;
 use crate::language::texts::{fill, texts};
 use crate::language::{Language, capitalised};
 use crate::layout::marking::HighestMarking;
@@ -18,6 +17,7 @@ use crate::pages::partners::held;
 use crate::pages::proposals::record::{shares, terms};
 use crate::pages::proposals::share;
 use crate::pages::{record_actions, related};
+use crate::records::case::source_cell;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {

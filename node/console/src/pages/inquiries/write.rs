@@ -19,8 +19,9 @@ use crate::pages::editor::step_page::{StepForm, StepPage, created};
 use crate::pages::editor::{lines, marking, occurrence, task_list};
 use crate::pages::proposals::share;
 use crate::pages::record_page::for_operator;
+use crate::records::inquiry_facts;
+use crate::roster;
 use crate::server::request_context::RequestContext;
-use crate::{inquiry_facts, roster};
 
 texts! { struct Words {
     title: "Write a request for assistance", "Rédiger une demande d’assistance";

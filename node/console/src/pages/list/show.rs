@@ -8,17 +8,17 @@ use comity_core::{MemberId, Role};
 use super::entry::{is_annulled, name, status};
 use super::ties::Ties;
 use super::{history, measures, to_amend};
-use crate::case::Case;
 use crate::language::texts::texts;
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Cell, Change, Fact, Listing};
-use crate::links::name_links;
 use crate::messages::problem::Problem;
 use crate::pages::case_part::CasePart;
 use crate::pages::related::add_evidence;
+use crate::records::case::Case;
+use crate::records::links::name_links;
+use crate::records::translations;
 use crate::server::request_context::RequestContext;
-use crate::translations;
 
 texts! { struct Words {
     about: "About this entry", "À propos de cette inscription";

@@ -6,10 +6,10 @@ use comity_core::list::entry_graph::{EntryGraph, Held, Tie, ties_on_or_all};
 use comity_core::values::edtf::DateRange;
 use comity_design::{Branch, Picture};
 
-use crate::case::dated;
 use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Field, Listing, Table};
-use crate::links::end_cell;
+use crate::records::case::dated;
+use crate::records::links::end_cell;
 use crate::server::request_context::RequestContext;
 
 texts! { pub(super) struct Words {

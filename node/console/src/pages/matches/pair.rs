@@ -9,7 +9,6 @@ use comity_core::messages::reason::Reason;
 use comity_core::subjects::subject::SourceRecord;
 
 use super::words::{Words as Labels, decided, support};
-use crate::case::source_record;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
@@ -17,6 +16,7 @@ use crate::layout::parts::{Cell, Choice, Fact, Form, Item};
 use crate::messages::problem::Problem;
 use crate::pages::gaps::found::{self, GAP, KIND};
 use crate::pages::list_work::{ListingsPage, MATCHES_PATH, PAIR_PATH, Sections, pair_address};
+use crate::records::case::source_record;
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;
 use crate::side_by_side::SideBySide;

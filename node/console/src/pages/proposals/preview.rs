@@ -8,18 +8,18 @@ use comity_core::records::document::{Document, SourcesBody};
 use comity_core::records::proposal::Proposal;
 
 use super::record::own_proposal;
-use crate::case::Case;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Cell, Table, Tone};
-use crate::links::name_links;
 use crate::messages::problem::Problem;
 use crate::pages::editor::marking;
 use crate::pages::editor::step::Draft as _;
+use crate::records::case::Case;
+use crate::records::links::name_links;
+use crate::records::translations;
 use crate::roster;
 use crate::server::request_context::RequestContext;
-use crate::translations;
 
 texts! { struct Words {
     title: "Who will read what: {}", "Qui lira quoi : {}";

@@ -7,13 +7,13 @@ use comity_core::{MemberId, RecordId, RecordKind, VersionId};
 
 use super::record::names;
 use super::would_see::{would_replace, would_see};
-use crate::case;
 use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Choice, Item};
 use crate::messages::problem::Problem;
 use crate::pages::editor::marking;
 use crate::pages::editor::task_list::is_editable;
 use crate::pages::related;
+use crate::records::case;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {

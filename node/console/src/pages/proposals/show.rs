@@ -10,19 +10,19 @@ use comity_core::records::marking::{Caveat, Marking};
 use super::conversation::{Conversation, conversation};
 use super::record::{shares, terms};
 use super::status::status_cell;
-use crate::case::Case;
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Cell, Change, Fact, Item};
-use crate::links::name_links;
 use crate::messages::problem::Problem;
 use crate::pages::case_part::CasePart;
 use crate::pages::partners::held;
 use crate::pages::record_actions;
+use crate::records::case::Case;
+use crate::records::links::name_links;
+use crate::records::translations;
 use crate::server::request_context::RequestContext;
-use crate::translations;
 
 texts! { struct Words {
     next: "Actions on the proposal", "Actions sur la proposition";

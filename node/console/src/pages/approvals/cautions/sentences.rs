@@ -9,11 +9,11 @@ use comity_core::records::proposal::lost::Parts;
 use comity_core::{MemberId, RecordId, Timestamp};
 
 use super::words::Words;
-use crate::case::incident_cell;
 use crate::language::Language;
 use crate::language::texts::fill;
 use crate::layout::parts::Cell;
 use crate::pages::record_page;
+use crate::records::case::incident_cell;
 use crate::{ballot_outcome, motion};
 
 #[derive(Debug, PartialEq, Eq)]

@@ -4,13 +4,13 @@ use comity_core::records::proposal::Proposal;
 use comity_core::subjects::subject::{Craft, Programme, Subject, SubjectKind, gender_code};
 
 use super::{addresses, documents, links};
-use crate::case::{self, source_record};
 use crate::language::texts::{fill, texts};
 use crate::layout::parts::Choice;
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::lines::write;
 use crate::pages::editor::reader::Reader;
 use crate::pages::editor::step::{Context, State};
+use crate::records::case::{self, source_record};
 
 texts! { struct Words {
     per_line: "One per line.", "Un élément par ligne.";

@@ -2,11 +2,11 @@
 
 use comity_core::records::proposal::{Proposal, SubjectEvent};
 
-use crate::case::event_cell;
 use crate::language::texts::texts;
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::reader::Reader;
 use crate::pages::editor::step::Context;
+use crate::records::case::event_cell;
 
 texts! { struct Words {
     numbered: "Event {}", "Événement {}";

@@ -8,7 +8,6 @@ use comity_core::subjects::attack;
 use comity_core::subjects::subject::Slug;
 
 use super::events;
-use crate::case::incident_cell;
 use crate::language::capitalised;
 use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Choice};
@@ -17,6 +16,7 @@ use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::reader::Reader;
 use crate::pages::editor::step::Context;
 use crate::pages::editor::{marking, occurrence};
+use crate::records::case::incident_cell;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {

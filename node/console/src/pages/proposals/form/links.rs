@@ -8,12 +8,12 @@ use crate::entry_search::{self, CHOICES_MAX, entry_number};
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Choice, field_id};
-use crate::links::end_cell;
 use crate::messages::problem::Problem;
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::reader::Reader;
 use crate::pages::editor::step::Context;
 use crate::pages::editor::step_page::THEN;
+use crate::records::links::end_cell;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {

@@ -3,10 +3,10 @@
 use comity_core::MemberId;
 use comity_core::records::document::Inquiry;
 
-use crate::case::incident_cell;
 use crate::language::texts::texts;
 use crate::language::{Language, capitalised};
 use crate::layout::parts::{Cell, Fact};
+use crate::records::case::incident_cell;
 
 texts! { pub(crate) struct Words {
     asker: "Requested by", "Demandeur";

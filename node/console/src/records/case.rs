@@ -10,10 +10,10 @@ use comity_core::subjects::subject::{
 };
 use comity_core::text::word_runs::WordRuns;
 
-use crate::gist;
 use crate::language::texts::{fill, texts};
 use crate::language::{Language, plain};
 use crate::layout::parts::{Cell, Fact, Run};
+use crate::records::gist;
 
 texts! { pub(crate) struct Words {
     who: "Subject", "Personne ou entité visée";

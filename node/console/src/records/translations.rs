@@ -4,9 +4,9 @@ use comity_core::approvals::approval::CautionCode;
 use comity_core::list::EntryId;
 use comity_core::records::proposal::{PublicPart, Translation};
 
-use crate::case::{Case, translation_label};
 use crate::messages::problem::Problem;
 use crate::publications::publications;
+use crate::records::case::{Case, translation_label};
 use crate::server::request_context::RequestContext;
 
 /// The translations of a text that an earlier text of the entry had beside another statement.

@@ -4,11 +4,11 @@ use comity_client::answer::Entry;
 use comity_core::list::entry_graph::{End, EndStatus, Relation};
 use comity_core::subjects::subject::Link;
 
-use crate::case::{Case, dated};
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::parts::Cell;
 use crate::messages::problem::Problem;
+use crate::records::case::{Case, dated};
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {
