@@ -25,8 +25,8 @@ use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Page, PageContent};
 use crate::layout::parts::{Cell, Listing, Table, Tone};
 use crate::messages::problem::Problem;
-use crate::roster;
 use crate::server::request_context::RequestContext;
+use crate::sharing::roster;
 
 pub(super) const PAGES: &[Page] = &[
     Page {

@@ -5,7 +5,7 @@ use comity_client::changes::Difference;
 use super::run::Run;
 use crate::language::Language;
 use crate::language::texts::texts;
-use crate::permission::Access;
+use crate::sharing::permission::Access;
 
 texts! { pub(crate) struct Words {
     field: "Field", "Champ";

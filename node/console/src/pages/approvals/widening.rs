@@ -16,8 +16,8 @@ use crate::layout::parts::{Cell, Change, Listing, Row, Table, Tone};
 use crate::messages::problem::Problem;
 use crate::pages::partners;
 use crate::pages::record_page::name_of;
-use crate::permission::Access;
 use crate::server::request_context::RequestContext;
+use crate::sharing::permission::Access;
 
 texts! { pub(super) struct Words {
     widens: "What this policy widens", "Ce que cette politique élargit";

@@ -20,9 +20,9 @@ use crate::language::time_zone;
 use crate::layout::page::Done;
 use crate::layout::parts::{Choice, Item};
 use crate::messages::problem::Problem;
-use crate::roster;
 use crate::server::fields::{Fields, address};
 use crate::server::request_context::RequestContext;
+use crate::sharing::roster;
 
 texts! { struct Words {
     records: "Who has seen a record?", "Qui a vu un document ?";

@@ -12,9 +12,9 @@ use crate::language::texts::texts;
 use crate::layout::marking::HighestMarking;
 use crate::layout::parts::{Cell, Choice, Item};
 use crate::messages::problem::Problem;
-use crate::roster;
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;
+use crate::sharing::roster;
 
 texts! { pub(crate) struct Words {
     title: "Marking and release", "Marquage et diffusion";

@@ -16,9 +16,9 @@ use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Confirm, Form, Item, Section, field_id};
 use crate::messages::problem::{Problem, invalid_field};
-use crate::roster;
 use crate::server::fields::{address, is_own};
 use crate::server::request_context::{RequestContext, is_within};
+use crate::sharing::roster;
 
 texts! { pub(crate) struct Words {
     sentence: "the draft is saved in your ministry. No other state can see it.", "le projet est enregistré dans votre ministère. Aucun autre État n’y a accès.";

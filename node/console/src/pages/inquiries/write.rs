@@ -20,8 +20,8 @@ use crate::pages::editor::{lines, marking, occurrence, task_list};
 use crate::pages::proposals::share;
 use crate::pages::record_page::for_operator;
 use crate::records::inquiry_facts;
-use crate::roster;
 use crate::server::request_context::RequestContext;
+use crate::sharing::roster;
 
 texts! { struct Words {
     title: "Write a request for assistance", "Rédiger une demande d’assistance";

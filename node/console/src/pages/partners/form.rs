@@ -9,9 +9,9 @@ use crate::language::texts::texts;
 use crate::language::time_zone;
 use crate::layout::parts::{Choice, Choices, Field, Form};
 use crate::messages::problem::Problem;
-use crate::permission::{Access, Records};
 use crate::server::fields::{Fields, address};
 use crate::server::request_context::RequestContext;
+use crate::sharing::permission::{Access, Records};
 
 texts! { struct Words {
     records: "Which of our records may be read?", "Lesquels de nos documents peuvent être consultés ?";

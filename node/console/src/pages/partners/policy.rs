@@ -7,9 +7,9 @@ use crate::language::Language;
 use crate::language::texts::texts;
 use crate::layout::parts::{Cell, Tone};
 use crate::messages::problem::Problem;
-use crate::permission::Access;
-use crate::roster;
 use crate::server::request_context::RequestContext;
+use crate::sharing::permission::Access;
+use crate::sharing::roster;
 
 texts! { struct Words {
     by_hand: "Access is defined by a policy that was written by hand.", "L’accès est défini par une politique rédigée à la main.";

@@ -13,8 +13,8 @@ use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, CompleteForm, Confirm, Fact, Item, Listing, Table};
 use crate::messages::problem::Problem;
 use crate::pages::approvals::cautions;
-use crate::permission::Access;
 use crate::server::request_context::RequestContext;
+use crate::sharing::permission::Access;
 use crate::signatures;
 
 texts! { pub(super) struct Words {

@@ -11,8 +11,8 @@ use crate::language::texts::{fill, texts};
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Fact, Listing};
 use crate::messages::problem::Problem;
-use crate::roster;
 use crate::server::request_context::RequestContext;
+use crate::sharing::roster;
 
 texts! { struct Words {
     unconfirmed: "This partner gets nothing new until a policy officer has confirmed or changed this policy.",

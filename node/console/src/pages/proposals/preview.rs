@@ -18,8 +18,8 @@ use crate::pages::editor::step::Draft as _;
 use crate::records::case::Case;
 use crate::records::links::name_links;
 use crate::records::translations;
-use crate::roster;
 use crate::server::request_context::RequestContext;
+use crate::sharing::roster;
 
 texts! { struct Words {
     title: "Who will read what: {}", "Qui lira quoi : {}";

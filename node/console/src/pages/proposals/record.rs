@@ -10,9 +10,9 @@ use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Fact, Tone};
 use crate::messages::problem::Problem;
-use crate::no_access;
 use crate::pages::partners::held;
 use crate::server::request_context::RequestContext;
+use crate::sharing::no_access;
 
 /// The record in the address.
 pub(in crate::pages) async fn record_of(visit: &RequestContext) -> Result<Record, Problem> {

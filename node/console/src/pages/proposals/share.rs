@@ -21,7 +21,8 @@ use crate::messages::problem::Problem;
 use crate::pages::editor::marking;
 use crate::pages::last_day;
 use crate::server::request_context::RequestContext;
-use crate::{roster, signatures};
+use crate::sharing::roster;
+use crate::signatures;
 
 texts! { struct Words {
     title: "Share the proposal on {} with partners", "Partager la proposition concernant {} avec des partenaires";

@@ -12,7 +12,8 @@ use crate::messages::problem::{Problem, invalid_field};
 use crate::pages::last_day;
 use crate::pages::record_page::{self, RecordPage, for_operator};
 use crate::server::request_context::RequestContext;
-use crate::{roster, signatures};
+use crate::sharing::roster;
+use crate::signatures;
 
 texts! { pub(super) struct Words {
     title: "Request onward release", "Demander la transmission à un tiers";

@@ -15,8 +15,8 @@ use crate::messages::problem::Problem;
 use crate::pages::approvals::cautions;
 use crate::pages::partners::policy::{InForce, ensure_officer};
 use crate::pages::partners::{form, preview};
-use crate::permission::Access;
 use crate::server::request_context::RequestContext;
+use crate::sharing::permission::Access;
 use crate::signatures;
 
 texts! { struct Words {

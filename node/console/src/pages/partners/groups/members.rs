@@ -14,8 +14,8 @@ use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Choice, CompleteForm, Confirm, FormPage, Item};
 use crate::messages::problem::{FormError, Problem, invalid_field};
 use crate::pages::partners::policy::ensure_officer;
-use crate::roster;
 use crate::server::request_context::RequestContext;
+use crate::sharing::roster;
 
 texts! { struct Words {
     create: "Create a group", "Créer un groupe";
