@@ -24,10 +24,9 @@
 //! `cargo test --workspace console:: -- --include-ignored` visits every page of the table as every role, and checks it
 //! in a browser.
 
-mod act;
 mod applicant_copy;
+mod approvals;
 mod ballot_outcome;
-mod batch_signatures;
 mod consequences;
 mod entry_search;
 mod erasure_residue;
@@ -39,11 +38,9 @@ mod pages;
 mod people;
 mod publications;
 mod records;
-mod reviews;
 mod server;
 mod sharing;
 mod side_by_side;
-mod signatures;
 mod text_change;
 mod text_parts;
 mod tour;

@@ -10,6 +10,7 @@ use jiff::civil::Time;
 
 use super::editor::reader::Reader;
 use super::record_page::own_evidence;
+use crate::approvals::signatures;
 use crate::language::texts::{fill, texts};
 use crate::language::time_zone;
 use crate::layout::marking::HighestMarking;
@@ -17,7 +18,6 @@ use crate::layout::page::{Done, Page, PageContent};
 use crate::layout::parts::{Cell, Choice, CompleteForm, Confirm, Item, Table};
 use crate::messages::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::signatures;
 
 texts! { struct Words {
     title: "Chain of custody", "Chaîne de conservation";

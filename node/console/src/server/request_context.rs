@@ -8,10 +8,10 @@ use comity_client::Node;
 use comity_client::answer::DisplayNames;
 use comity_core::approvals::approval::ApprovalId;
 
+use crate::approvals::reviews::Review;
 use crate::language::Language;
 use crate::layout::parts::{Choice, Choices, Field, Form, NextPage, Search};
 use crate::messages::problem::Problem;
-use crate::reviews::Review;
 use crate::server::fields::Fields;
 use crate::server::person::Person;
 use crate::server::secrets::FormOf;

@@ -8,9 +8,9 @@ use comity_client::log_check::LogCheck;
 use comity_design::Emblem;
 use tokio::sync::mpsc;
 
+use crate::approvals::reviews::Reviews;
 use crate::layout::branding::Branding;
 use crate::layout::search_texts::SearchTexts;
-use crate::reviews::Reviews;
 use crate::server::link_file::{Link, LinkFile};
 use crate::server::log_readings::LogReadings;
 use crate::server::moment::Moment;

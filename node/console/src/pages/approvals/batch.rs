@@ -11,6 +11,7 @@ use super::decision::{Decision, Offer};
 use super::items::{self, can_strike, has_ended};
 use super::measures::MeasureColumns;
 use super::{cautions, item_words, names};
+use crate::approvals::reviews::Review;
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
@@ -18,7 +19,6 @@ use crate::layout::page::PageContent;
 use crate::layout::parts::{Cell, Fact, Item, Listing, Table};
 use crate::messages::problem::Problem;
 use crate::pages::review_reasons;
-use crate::reviews::Review;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {

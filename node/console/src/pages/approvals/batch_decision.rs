@@ -5,10 +5,10 @@ use comity_client::signing::ItemSignature;
 use comity_core::approvals::approval::ApprovalId;
 
 use super::endings;
-use crate::batch_signatures;
+use crate::approvals::batch_signatures;
+use crate::approvals::reviews::Review;
 use crate::language::texts::{fill, texts};
 use crate::messages::problem::Problem;
-use crate::reviews::Review;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {

@@ -6,11 +6,11 @@ use comity_core::approvals::outcome::Outcome;
 use comity_core::signatures::dsse::EnvelopeSignature;
 
 use super::{batch_decision, endings};
+use crate::approvals::signatures;
 use crate::language::texts::{fill, texts};
 use crate::layout::page::Done;
 use crate::messages::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::signatures;
 
 texts! { struct Words {
     choose: "Choose whether to approve or refuse.", "Choisissez d’approuver ou de refuser.";

@@ -4,7 +4,7 @@ use comity_core::approvals::action::{Action, PolicyAction};
 use comity_core::approvals::approval::Details;
 use comity_core::sharing::policy_preview::PolicyPreview;
 
-use crate::act::party_names;
+use crate::approvals::act::party_names;
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Fact, Table};

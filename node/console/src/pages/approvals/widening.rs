@@ -8,7 +8,7 @@ use comity_core::approvals::approval::Details;
 use comity_core::sharing::release;
 use comity_core::{MemberId, RecordId};
 
-use crate::act::party_names;
+use crate::approvals::act::party_names;
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;

@@ -6,11 +6,11 @@ use comity_core::list::BallotId;
 use comity_core::messages::reason::Reason;
 
 use super::read::read;
+use crate::approvals::signatures;
 use crate::language::texts::texts;
 use crate::layout::page::Done;
 use crate::messages::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::signatures;
 
 texts! { struct Words {
     done: "Your ministry has acknowledged it. All states can see this.", "Votre ministère en a accusé réception. Tous les États en sont informés.";

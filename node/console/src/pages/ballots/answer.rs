@@ -8,6 +8,7 @@ use comity_core::{MemberId, Role};
 use super::acknowledge::acknowledge;
 use super::position::choice_name;
 use super::question::Question;
+use crate::approvals::signatures;
 use crate::consequences;
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
@@ -15,7 +16,6 @@ use crate::layout::page::Done;
 use crate::layout::parts::{Choice, CompleteForm, Confirm};
 use crate::messages::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::signatures;
 
 texts! { struct Words {
     title: "Answer on behalf {}", "Répondre au nom {}";

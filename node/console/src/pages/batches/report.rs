@@ -8,7 +8,7 @@ use comity_client::answer::{Acknowledged, Approval, ApprovalState, BatchItem, Le
 use comity_client::signing::ToSign;
 use comity_core::RecordId;
 
-use crate::batch_signatures;
+use crate::approvals::batch_signatures;
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;

@@ -11,6 +11,7 @@ use comity_core::messages::reason::Reason;
 
 use super::report;
 use super::selection::{Check, Choose, IDS, Selection, pending, pending_tag};
+use crate::approvals::signatures;
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
@@ -20,7 +21,6 @@ use crate::messages::problem::Problem;
 use crate::pages::ballots::open::open_ballots;
 use crate::pages::ballots::{self, position};
 use crate::server::request_context::RequestContext;
-use crate::signatures;
 
 texts! { struct Words {
     title: "Answer several ballots", "Répondre à plusieurs scrutins";

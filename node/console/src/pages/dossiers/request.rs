@@ -7,6 +7,7 @@ use comity_core::records::document::{IntendedUse, LinkTarget};
 use comity_core::sharing::dossier::{Addressee, Selection};
 use comity_core::{RecordId, RecordKind, Role};
 
+use crate::approvals::signatures;
 use crate::language::capitalised;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
@@ -17,7 +18,6 @@ use crate::pages::editor::reader::Reader;
 use crate::pages::record_page::{self, RecordPage};
 use crate::pages::{approvals, list};
 use crate::server::request_context::RequestContext;
-use crate::signatures;
 
 texts! { struct Words {
     title: "Request a dossier on {}", "Demander un dossier sur {}";

@@ -4,13 +4,13 @@ use comity_client::CallError;
 use comity_client::answer::{Record, RecordChange};
 use comity_core::records::document::Document;
 
+use crate::approvals::signatures;
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::page::Done;
 use crate::layout::parts::{Confirm, Preferred};
 use crate::messages::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::signatures;
 
 texts! { struct Words {
     sentence: "Partners keep the present version until a second person approves the correction. Then each gets the new \

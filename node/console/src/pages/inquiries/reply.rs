@@ -3,6 +3,7 @@
 use comity_client::answer::{AccessLevel, InquiryStatus, Record, RecordFilter, ShareRequest};
 use comity_core::{MemberId, RecordId};
 
+use crate::approvals::signatures;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
@@ -11,7 +12,6 @@ use crate::messages::problem::Problem;
 use crate::pages::editor::marking;
 use crate::pages::record_page::{self, RecordPage};
 use crate::server::request_context::RequestContext;
-use crate::signatures;
 
 /// The most records that can be ticked.
 const CHOICES_MAX: usize = 200;

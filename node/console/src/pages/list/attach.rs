@@ -6,6 +6,7 @@ use comity_core::list::{Command, EntryId, Measure};
 use comity_core::subjects::subject::Slug;
 
 use super::entry::entry_of;
+use crate::approvals::signatures;
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
@@ -13,7 +14,6 @@ use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Choice, CompleteForm, Confirm, FormPage, Item};
 use crate::messages::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::signatures;
 
 texts! { struct Words {
     title: "Add a measure against {}", "Ajouter une mesure visant {}";

@@ -5,6 +5,7 @@ use comity_core::Role;
 use comity_core::list::{EntryId, Ground, Motion, Statement};
 
 use super::entry::{breadcrumbs, entry_of, name};
+use crate::approvals::signatures;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
@@ -12,7 +13,6 @@ use crate::layout::parts::{Choice, CompleteForm, Confirm, FormPage};
 use crate::messages::problem::Problem;
 use crate::pages::approvals::cautions::ballot_in_the_way;
 use crate::server::request_context::RequestContext;
-use crate::signatures;
 
 texts! { pub(super) struct Words {
     title: "Propose to delist {}", "Proposer la radiation de {}";

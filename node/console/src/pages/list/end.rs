@@ -9,6 +9,7 @@ use comity_core::messages::task::Tick;
 use super::entry::{breadcrumbs, entry_of, name};
 use super::measures::imposes;
 use super::to_end::measures_to_end;
+use crate::approvals::signatures;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
@@ -16,7 +17,6 @@ use crate::layout::parts::{Cell, Choice, CompleteForm, Confirm, Item};
 use crate::messages::problem::Problem;
 use crate::pages::tasks::tick;
 use crate::server::request_context::RequestContext;
-use crate::signatures;
 
 texts! { struct Words {
     title: "End a measure on {}", "Lever une mesure visant {}";

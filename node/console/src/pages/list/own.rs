@@ -5,6 +5,7 @@ use comity_core::Role;
 use comity_core::list::{Command, EntryId};
 
 use super::entry::{breadcrumbs, entry_of, name};
+use crate::approvals::signatures;
 use crate::language::texts::{fill, texts};
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{CompleteForm, Confirm, FormPage};
@@ -12,7 +13,6 @@ use crate::messages::problem::Problem;
 use crate::pages::editor::marking;
 use crate::pages::review_reasons;
 use crate::server::request_context::RequestContext;
-use crate::signatures;
 
 texts! { struct Words {
     title: "Record a review of {}", "Consigner le réexamen de {}";

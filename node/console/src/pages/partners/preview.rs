@@ -7,6 +7,7 @@ use super::blocked::Blocked;
 use super::describe::{record, sees};
 use super::form;
 use super::policy::{PartnerPolicy, ensure_officer};
+use crate::approvals::signatures;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
@@ -15,7 +16,6 @@ use crate::messages::problem::Problem;
 use crate::pages::approvals::cautions;
 use crate::server::request_context::RequestContext;
 use crate::sharing::permission::Access;
-use crate::signatures;
 
 texts! { pub(super) struct Words {
     title: "What would change for {}", "Ce qui changerait pour {}";

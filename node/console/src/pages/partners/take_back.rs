@@ -7,6 +7,7 @@ use comity_core::approvals::action::TakeBack;
 use comity_core::{MemberId, RecordId, Role};
 
 use super::held::{self, RECORD};
+use crate::approvals::signatures;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
@@ -14,7 +15,6 @@ use crate::layout::parts::{Choice, CompleteForm, Confirm};
 use crate::messages::problem::Problem;
 use crate::pages::record_page::{self, RecordPage, name_of};
 use crate::server::request_context::RequestContext;
-use crate::signatures;
 
 texts! { struct Words {
     title: "Take records back {}", "Reprendre des documents {}";

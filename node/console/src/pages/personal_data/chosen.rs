@@ -5,6 +5,8 @@ use comity_core::personal_data::erasure::ErasureResidue;
 use comity_core::{RecordId, Role};
 
 use crate::applicant_copy::applicant_copy;
+use crate::approvals::signatures;
+use crate::erasure_residue;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, File, PageContent};
@@ -13,7 +15,6 @@ use crate::messages::problem::Problem;
 use crate::pages::record_actions::erase::{next_step, remaining};
 use crate::pages::record_page::{self, RecordPage, address_of};
 use crate::server::request_context::RequestContext;
-use crate::{erasure_residue, signatures};
 
 /// The name of the checkboxes.
 pub(super) const IDS: &str = "ids";

@@ -12,6 +12,7 @@ use futures::future::try_join_all;
 use super::delivery;
 use super::record::record_of;
 use super::share::chosen_parties;
+use crate::approvals::signatures;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
@@ -19,7 +20,6 @@ use crate::layout::parts::{Cell, Choice, CompleteForm, Confirm, Item};
 use crate::messages::problem::Problem;
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;
-use crate::signatures;
 
 texts! { pub(super) struct Words {
     title: "Questions and opinions", "Questions et avis";

@@ -13,6 +13,7 @@ use jiff::Timestamp;
 use super::record::{form_etag, own_proposal};
 use super::shared_evidence;
 use super::would_see::{would_replace, would_see};
+use crate::approvals::signatures;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
@@ -22,7 +23,6 @@ use crate::pages::editor::marking;
 use crate::pages::last_day;
 use crate::server::request_context::RequestContext;
 use crate::sharing::roster;
-use crate::signatures;
 
 texts! { struct Words {
     title: "Share the proposal on {} with partners", "Partager la proposition concernant {} avec des partenaires";

@@ -9,6 +9,7 @@ use comity_core::records::common_words::{common_words, in_public};
 use futures::future::try_join_all;
 
 use super::record::{form_etag, own_proposal};
+use crate::approvals::signatures;
 use crate::entry_search;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
@@ -20,7 +21,6 @@ use crate::records::case::Case;
 use crate::records::links::name_links;
 use crate::records::translations;
 use crate::server::request_context::RequestContext;
-use crate::signatures;
 use crate::text_change::TextChange;
 
 texts! { struct Words {

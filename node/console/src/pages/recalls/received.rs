@@ -4,6 +4,7 @@ use comity_client::answer::{RecallAnswer, ReceivedRecall};
 use comity_core::messages::task::Tick;
 use comity_core::{RecordId, Role};
 
+use crate::approvals::signatures;
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
@@ -13,7 +14,6 @@ use crate::messages::problem::Problem;
 use crate::pages::record_page::{self, RecordPage};
 use crate::pages::tasks::tick;
 use crate::server::request_context::RequestContext;
-use crate::signatures;
 
 texts! { struct Words {
     title: "Record recalled by {}", "Document rappelé par {}";

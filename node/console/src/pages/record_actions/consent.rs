@@ -4,6 +4,7 @@ use comity_client::answer::{NewReleaseRequest, OnwardRelease};
 use comity_core::records::document::IntendedUse;
 
 use super::release::{self, received};
+use crate::approvals::signatures;
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::page::{Done, PageContent};
@@ -13,7 +14,6 @@ use crate::pages::last_day;
 use crate::pages::proposals::record::terms;
 use crate::pages::record_page::{self, RecordPage};
 use crate::server::request_context::RequestContext;
-use crate::signatures;
 
 texts! { struct Words {
     title: "Ask for consent to use it in court", "Demander l’accord pour un usage en justice";

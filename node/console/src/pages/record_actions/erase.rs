@@ -7,6 +7,8 @@ use comity_core::personal_data::erasure::{ErasureObstacle, ErasureResidue};
 use comity_core::records::document::Document;
 use comity_core::{MemberId, RecordId, Role};
 
+use crate::approvals::signatures;
+use crate::erasure_residue;
 use crate::language::texts::{fill, texts};
 use crate::language::{Language, capitalised};
 use crate::layout::marking::HighestMarking;
@@ -15,7 +17,6 @@ use crate::layout::parts::{Cell, Choice, CompleteForm, Confirm, Fact};
 use crate::messages::problem::Problem;
 use crate::pages::record_page::{self, RecordPage, address_of, for_operator};
 use crate::server::request_context::RequestContext;
-use crate::{erasure_residue, signatures};
 
 texts! { struct Words {
     title: "Erase this record", "Effacer ce document";

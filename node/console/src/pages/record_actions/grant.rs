@@ -4,12 +4,12 @@ use comity_client::answer::{NewReleaseRequest, OnwardRelease, Record, ReleaseTer
 use comity_core::RecordKind;
 
 use super::release::{terms_page, typed_terms};
+use crate::approvals::signatures;
 use crate::language::texts::texts;
 use crate::layout::page::{Done, PageContent};
 use crate::messages::problem::Problem;
 use crate::pages::record_page::{for_operator, page_of};
 use crate::server::request_context::RequestContext;
-use crate::signatures;
 
 texts! { pub(super) struct Words {
     title: "Release for a stated purpose", "Communiquer pour une finalité précise";

@@ -2,13 +2,13 @@
 
 use comity_client::answer::{Recall, Record, RecordState};
 
+use crate::approvals::signatures;
 use crate::language::texts::{fill, texts};
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, CompleteForm, Confirm, Fact};
 use crate::messages::problem::Problem;
 use crate::pages::record_page::{self, RecordPage, page_of, with_grants};
 use crate::server::request_context::RequestContext;
-use crate::signatures;
 
 texts! { struct Words {
     title: "Recall this record", "Rappeler ce document";

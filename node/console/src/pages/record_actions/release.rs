@@ -4,6 +4,7 @@ use comity_client::answer::{NewReleaseRequest, OnwardRelease, Record};
 use comity_core::RecordId;
 use comity_core::records::document::IntendedUse;
 
+use crate::approvals::signatures;
 use crate::language::texts::{fill, texts};
 use crate::language::{Language, capitalised};
 use crate::layout::page::{Done, PageContent};
@@ -13,7 +14,6 @@ use crate::pages::last_day;
 use crate::pages::record_page::{self, RecordPage, for_operator};
 use crate::server::request_context::RequestContext;
 use crate::sharing::roster;
-use crate::signatures;
 
 texts! { pub(super) struct Words {
     title: "Request onward release", "Demander la transmission à un tiers";

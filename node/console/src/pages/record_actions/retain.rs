@@ -3,6 +3,7 @@
 use comity_client::answer::{ReceivedRecall, RetainedCopy, Titles};
 use comity_core::{RecordId, Role};
 
+use crate::approvals::signatures;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
@@ -11,7 +12,6 @@ use crate::messages::problem::Problem;
 use crate::pages::recalls::received;
 use crate::pages::record_page::{self, RecordPage, address_of, name_of};
 use crate::server::request_context::RequestContext;
-use crate::signatures;
 
 texts! { struct Words {
     title: "Retain your copy", "Conserver votre copie";

@@ -3,13 +3,13 @@
 use comity_client::answer::{Record, RecordChange, RecordState};
 use comity_core::{MemberId, RecordKind};
 
+use crate::approvals::signatures;
 use crate::language::texts::{fill, texts};
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, CompleteForm, Confirm};
 use crate::messages::problem::Problem;
 use crate::pages::record_page::{RecordPage, page_of, with_grants};
 use crate::server::request_context::RequestContext;
-use crate::signatures;
 
 texts! { struct Words {
     title: "Withdraw this record", "Retirer ce document";

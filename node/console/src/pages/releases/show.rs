@@ -7,6 +7,7 @@ use comity_core::sharing::no_access::NoAccess;
 use comity_core::{RecordId, RecordKind, Role};
 
 use super::status::{Releases, Status};
+use crate::approvals::signatures;
 use crate::language::capitalised;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
@@ -15,7 +16,6 @@ use crate::layout::parts::{Cell, Choice, CompleteForm, Confirm, Fact, Tone};
 use crate::messages::problem::Problem;
 use crate::pages::record_page::{self, RecordPage, address_of, name_of};
 use crate::server::request_context::RequestContext;
-use crate::signatures;
 
 texts! { pub(super) struct Words {
     section: "Onward releases", "Transmissions à un tiers";

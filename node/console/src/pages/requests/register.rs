@@ -3,6 +3,7 @@
 use comity_client::answer::{DelistingRequest, Entry, NewDelistingRequest};
 use comity_core::Role;
 
+use crate::approvals::signatures;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
@@ -10,7 +11,6 @@ use crate::layout::parts::{CompleteForm, Confirm, FormPage};
 use crate::messages::problem::Problem;
 use crate::pages::list::breadcrumbs;
 use crate::server::request_context::RequestContext;
-use crate::signatures;
 
 texts! { struct Words {
     title: "Register a request to delist {}", "Enregistrer une demande de radiation de {}";

@@ -7,6 +7,7 @@ use comity_core::{RecordId, Role};
 
 use super::status::{Names, NotSent, is_to_answer, status_cell};
 use super::words;
+use crate::approvals::signatures;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
@@ -14,7 +15,6 @@ use crate::layout::parts::{Cell, CompleteForm, Confirm, Fact, Item};
 use crate::messages::problem::Problem;
 use crate::pages::tasks::tick;
 use crate::server::request_context::RequestContext;
-use crate::signatures;
 
 texts! { struct Words {
     title: "Request to delist {}", "Demande de radiation de {}";

@@ -4,12 +4,12 @@ use comity_client::StatusCode;
 use comity_client::answer::Policy;
 use comity_core::records::clearance::People;
 
+use crate::approvals::signatures;
 use crate::language::texts::texts;
 use crate::layout::page::Done;
 use crate::layout::parts::{CompleteForm, Confirm, Item};
 use crate::messages::problem::{Problem, invalid_field};
 use crate::server::request_context::RequestContext;
-use crate::signatures;
 
 /// The hidden field with the version that a form shows.
 const VERSION: &str = "version";

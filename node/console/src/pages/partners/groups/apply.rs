@@ -6,6 +6,7 @@ use comity_core::members::party_group::{PartyGroup, PartyOrGroup};
 use comity_core::sharing::policy_preview::PolicyPreview;
 
 use super::group;
+use crate::approvals::signatures;
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
@@ -17,7 +18,6 @@ use crate::pages::partners::policy::{InForce, ensure_officer};
 use crate::pages::partners::{form, preview};
 use crate::server::request_context::RequestContext;
 use crate::sharing::permission::Access;
-use crate::signatures;
 
 texts! { struct Words {
     title: "Choose what the members of {} may see", "Définir la politique de partage du groupe {}";

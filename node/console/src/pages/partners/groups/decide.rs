@@ -5,6 +5,7 @@ use comity_client::answer::{PartyGroups, Policy};
 use comity_core::MemberId;
 
 use super::group;
+use crate::approvals::signatures;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
@@ -12,7 +13,6 @@ use crate::layout::parts::{Choice, CompleteForm, Confirm, Item};
 use crate::messages::problem::{Problem, invalid_field};
 use crate::pages::partners::policy::{InForce, ensure_officer};
 use crate::server::request_context::RequestContext;
-use crate::signatures;
 
 texts! { struct Words {
     title: "Decide on new members of {}", "Statuer sur les nouveaux membres de {}";

@@ -6,7 +6,7 @@ use comity_core::Role;
 use futures::try_join;
 
 use super::group;
-use crate::act::party_names;
+use crate::approvals::act::party_names;
 use crate::language::texts::texts;
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;

@@ -8,9 +8,9 @@ use comity_client::answer::{Approval, BatchItem};
 use comity_client::signing::ItemSignature;
 use tokio::task::spawn_blocking;
 
+use crate::approvals::signatures;
 use crate::messages::problem::Problem;
 use crate::server::request_context::RequestContext;
-use crate::signatures;
 
 /// `items` are all items, with their texts.
 pub(crate) async fn check(

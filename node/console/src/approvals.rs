@@ -1,0 +1,6 @@
+//! Describes what waits for a second person, and makes that person's signatures.
+
+pub(crate) mod act;
+pub(crate) mod batch_signatures;
+pub(crate) mod reviews;
+pub(crate) mod signatures;
