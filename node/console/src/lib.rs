@@ -26,23 +26,16 @@
 
 mod applicant_copy;
 mod approvals;
-mod ballot_outcome;
-mod consequences;
-mod entry_search;
 mod erasure_residue;
 mod language;
 mod layout;
+mod list;
 mod messages;
-mod motion;
 mod pages;
 mod people;
-mod publications;
 mod records;
 mod server;
 mod sharing;
-mod side_by_side;
-mod text_change;
-mod text_parts;
 mod tour;
 mod tour_bar;
 mod tour_stops;

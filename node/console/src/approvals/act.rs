@@ -13,7 +13,7 @@ use comity_core::{MemberId, RecordId, RecordKind};
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
-use crate::motion;
+use crate::list::motion;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {

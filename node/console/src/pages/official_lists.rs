@@ -10,10 +10,10 @@ use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Page, PageContent};
 use crate::layout::parts::{Cell, Table, Tone};
+use crate::list::side_by_side::changes;
 use crate::messages::problem::Problem;
 use crate::pages::list_work::{LISTS_PATH, ListingsPage, Sections};
 use crate::server::request_context::RequestContext;
-use crate::side_by_side::changes;
 
 texts! { struct Words {
     intro: "Your administrator imports these lists. An import never changes the agreed list: what you have to do \

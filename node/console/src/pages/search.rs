@@ -15,12 +15,12 @@ use comity_names::NameSearch;
 
 use super::list::entry;
 use super::record_page::address_of;
-use crate::entry_search;
 use crate::language::texts::{fill, texts};
 use crate::language::{Language, capitalised};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, Page, PageContent};
 use crate::layout::parts::{Cell, Search, Table};
+use crate::list::entry_search;
 use crate::messages::problem::Problem;
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;

@@ -4,8 +4,8 @@ use comity_core::approvals::approval::CautionCode;
 use comity_core::list::EntryId;
 use comity_core::records::proposal::{PublicPart, Translation};
 
+use crate::list::publications::publications;
 use crate::messages::problem::Problem;
-use crate::publications::publications;
 use crate::records::case::{Case, translation_label};
 use crate::server::request_context::RequestContext;
 

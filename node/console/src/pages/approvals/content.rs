@@ -23,11 +23,11 @@ use super::{documents, dossier, policies, recall, widening};
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Change, Fact, Row, Table, Tone, facts_of};
+use crate::list::text_change::TextChange;
 use crate::messages::problem::Problem;
 use crate::pages::{partners, staff};
 use crate::records::case::Case;
 use crate::server::request_context::RequestContext;
-use crate::text_change::TextChange;
 
 texts! { pub(crate) struct Words {
     common: "These words for publication also appear in the assessment or the sources. Check that they give nothing away:", "Ces mots destinés à la publication figurent aussi dans l’évaluation ou les sources. Vérifiez qu’ils ne révèlent rien :";

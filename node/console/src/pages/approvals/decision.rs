@@ -7,10 +7,10 @@ use comity_core::list::Consequence;
 
 use super::decide::WITHDRAW;
 use super::{consequence, endings};
-use crate::consequences;
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Choice, CompleteForm, Confirm};
+use crate::list::consequences;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {

@@ -10,11 +10,11 @@ use comity_core::list::EntryId;
 
 use super::content::{Content, Source};
 use super::{cautions, item_words};
-use crate::consequences;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Caution, Cell, Form, NextPage};
+use crate::list::consequences;
 use crate::messages::problem::Problem;
 use crate::records::links::name_links;
 use crate::records::translations;

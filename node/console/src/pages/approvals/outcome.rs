@@ -7,9 +7,9 @@ use comity_core::list::Choice;
 use comity_core::sharing::no_access::NoAccess;
 use comity_core::{MemberId, RecordId};
 
-use crate::ballot_outcome;
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
+use crate::list::ballot_outcome;
 
 texts! { struct Words {
     dossier: "The requester can download it within 14 days, under More, Dossiers for prosecutors.",

@@ -10,17 +10,17 @@ use super::content::{Content, Source};
 use super::decision::{Decision, Offer};
 use super::widening::Widening;
 use super::{batch, dossier, policies, questions, recall};
-use crate::consequences;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Cell, Fact, Item, NextPage, Table};
+use crate::list::consequences;
+use crate::list::side_by_side::SideBySide;
 use crate::messages::problem::Problem;
 use crate::pages::{requests, review_reasons};
 use crate::records::links::name_links;
 use crate::records::translations;
 use crate::server::request_context::RequestContext;
-use crate::side_by_side::SideBySide;
 
 texts! { struct Words {
     decide_below: "Read the request, then decide at the bottom of this page", "Lisez la demande, puis prononcez-vous au bas de cette page";

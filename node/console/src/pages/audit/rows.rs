@@ -15,7 +15,7 @@ use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::language::time_zone;
 use crate::layout::parts::{Cell, Table, Tone};
-use crate::motion::kind_name;
+use crate::list::motion::kind_name;
 use crate::server::fields::address;
 
 texts! { struct Words {

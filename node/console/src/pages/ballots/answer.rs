@@ -9,11 +9,11 @@ use super::acknowledge::acknowledge;
 use super::position::choice_name;
 use super::question::Question;
 use crate::approvals::signatures;
-use crate::consequences;
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::page::Done;
 use crate::layout::parts::{Choice, CompleteForm, Confirm};
+use crate::list::consequences;
 use crate::messages::problem::Problem;
 use crate::server::request_context::RequestContext;
 

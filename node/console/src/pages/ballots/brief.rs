@@ -19,13 +19,13 @@ use crate::language::{Language, plain};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Cell, Choice, Fact};
+use crate::list::text_change::{self, TextChange};
 use crate::messages::problem::Problem;
 use crate::pages::approvals::cautions::cautions;
 use crate::records::case::translation_label;
 use crate::records::gist::{self, Excerpt};
 use crate::records::translations;
 use crate::server::request_context::RequestContext;
-use crate::text_change::{self, TextChange};
 
 texts! { struct Words {
     print: "Print this page with your browser (Ctrl+P).", "Imprimez cette page avec votre navigateur (Ctrl+P).";

@@ -6,9 +6,9 @@ use comity_core::records::proposal::{IncidentMention, PublicPart, SubjectEvent};
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Fact};
+use crate::list::text_change::TextChange;
 use crate::records::case::{event_cell, incident_cell};
 use crate::records::gist::Excerpt;
-use crate::text_change::TextChange;
 
 texts! { struct Words {
     attacks: "Attacks and roles", "Attaques et rôles";

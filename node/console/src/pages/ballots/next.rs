@@ -5,9 +5,9 @@ use comity_core::MemberId;
 use comity_core::list::BallotOutcome;
 
 use super::question::Question;
-use crate::ballot_outcome;
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
+use crate::list::ballot_outcome;
 
 texts! { struct Words {
     rejected: "It was not adopted.", "La proposition n’a pas été adoptée.";

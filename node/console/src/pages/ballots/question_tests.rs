@@ -5,7 +5,7 @@ use comity_core::members::rule::{self, Rule};
 use comity_core::testing::{Federation, History, member, proposal_id, roster_member};
 
 use super::*;
-use crate::{consequences, motion};
+use crate::list::{consequences, motion};
 
 const SNAPSHOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/src/pages/ballots/question.md");
 

@@ -4,8 +4,8 @@ use comity_client::answer::{Ballot, BallotError};
 use comity_client::{Tabled, TabledText};
 
 use crate::language::Language;
+use crate::list::motion;
 use crate::messages::problem::Problem;
-use crate::motion;
 use crate::server::request_context::RequestContext;
 
 /// Reads the ballot in the address and checks its text against its id.

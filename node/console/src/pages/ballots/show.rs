@@ -10,19 +10,19 @@ use comity_core::records::proposal::PublicPart;
 use super::answer::{self, AnswerForm};
 use super::read::{read, title};
 use super::{names, next, position};
-use crate::consequences;
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::page::PageContent;
 use crate::layout::parts::{Cell, Change, Event, Fact, Item, Listing, Table, Tone, facts_of};
+use crate::list::consequences;
+use crate::list::side_by_side::SideBySide;
+use crate::list::text_change::TextChange;
 use crate::messages::problem::Problem;
 use crate::pages::approvals::cautions::cautions;
 use crate::records::case::Case;
 use crate::records::links::name_links;
 use crate::records::translations;
 use crate::server::request_context::RequestContext;
-use crate::side_by_side::SideBySide;
-use crate::text_change::TextChange;
 
 texts! { struct Words {
     next: "What happens next", "Suite de la procédure";

@@ -4,7 +4,7 @@ use comity_client::answer::{Ballot, BallotKind};
 
 use crate::language::Language;
 use crate::language::texts::texts;
-use crate::motion::{kind_of, unnamed};
+use crate::list::motion::{kind_of, unnamed};
 
 texts! { pub(super) struct Words {
     title: "Ballots", "Scrutins";

@@ -7,13 +7,13 @@ use comity_core::records::document::ReadBody;
 use comity_core::records::proposal::PublicPart;
 
 use super::file::CaseFile;
-use crate::entry_search;
 use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Change};
+use crate::list::entry_search;
+use crate::list::text_change::TextChange;
 use crate::messages::problem::Problem;
 use crate::pages::proposals::show::{Guess, GuessedEntry};
 use crate::server::request_context::RequestContext;
-use crate::text_change::TextChange;
 
 texts! { struct Words {
     change: "What this proposal changes in {}", "Ce que cette proposition change dans {}";

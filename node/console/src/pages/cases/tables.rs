@@ -3,7 +3,7 @@
 use super::file::CaseFile;
 use crate::language::texts::texts;
 use crate::layout::parts::{Cell, Table, Tone};
-use crate::motion::kind_of;
+use crate::list::motion::kind_of;
 use crate::pages::ballots::{next, position};
 use crate::pages::{related, requests};
 use crate::server::request_context::RequestContext;

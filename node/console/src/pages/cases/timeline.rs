@@ -15,10 +15,10 @@ use jiff::civil::Date;
 use jiff::tz::TimeZone;
 
 use super::file::CaseFile;
-use crate::ballot_outcome;
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Event, Tone};
+use crate::list::ballot_outcome;
 use crate::messages::problem::Problem;
 use crate::server::request_context::RequestContext;
 

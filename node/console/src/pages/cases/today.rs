@@ -7,11 +7,11 @@ use comity_core::subjects::subject::Subject;
 use comity_names::NameSearch;
 
 use super::file::CaseFile;
-use crate::entry_search;
 use crate::language::texts::texts;
 use crate::layout::parts::{Cell, Fact};
+use crate::list::entry_search;
+use crate::list::publications::publications;
 use crate::messages::problem::Problem;
-use crate::publications::publications;
 use crate::records::case::{self, event_cell};
 use crate::server::request_context::RequestContext;
 

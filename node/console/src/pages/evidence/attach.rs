@@ -8,11 +8,11 @@ use comity_core::records::document::{Document, LinkTarget};
 use comity_core::records::proposal::Proposal;
 
 use super::targets::{self, ABOUT, Target};
-use crate::entry_search::CHOICES_MAX;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, Choice, CompleteForm, Confirm, Item, Search};
+use crate::list::entry_search::CHOICES_MAX;
 use crate::messages::problem::Problem;
 use crate::pages::editor::task_list::{self, is_editable, share_warning};
 use crate::pages::editor::{correction, step_page};

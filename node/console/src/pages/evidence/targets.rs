@@ -5,10 +5,10 @@ use comity_core::RecordKind;
 use comity_core::list::entry_graph::EndStatus;
 use comity_core::records::document::LinkTarget;
 
-use crate::entry_search::{self, CHOICES_MAX};
 use crate::language::texts::texts;
 use crate::layout::marking::HighestMarking;
 use crate::layout::parts::Cell;
+use crate::list::entry_search::{self, CHOICES_MAX};
 use crate::messages::problem::Problem;
 use crate::pages::record_page::{address_of, name_of};
 use crate::records::links::end_cell;

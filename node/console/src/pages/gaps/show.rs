@@ -10,12 +10,12 @@ use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, CompleteForm, Confirm, Fact, Item};
+use crate::list::side_by_side::designation_facts;
 use crate::messages::problem::Problem;
 use crate::pages::list_work::{gap_address, gaps_link};
 use crate::pages::proposals::official;
 use crate::records::case::source_record;
 use crate::server::request_context::RequestContext;
-use crate::side_by_side::designation_facts;
 
 texts! { struct Words {
     one: "{}: gap in the agreed list", "{} : lacune de la liste commune";

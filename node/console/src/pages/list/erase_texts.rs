@@ -12,8 +12,8 @@ use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Choice, CompleteForm, Confirm, FormPage};
+use crate::list::publications::publications;
 use crate::messages::problem::Problem;
-use crate::publications::publications;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {

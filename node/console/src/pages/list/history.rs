@@ -6,10 +6,10 @@ use comity_core::list::{Authority, EntryId, PublishedEvent};
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Change, Table};
+use crate::list::publications::publications;
+use crate::list::text_change::TextChange;
 use crate::messages::problem::Problem;
-use crate::publications::publications;
 use crate::server::request_context::RequestContext;
-use crate::text_change::TextChange;
 
 texts! { struct Words {
     title: "History", "Historique";

@@ -7,16 +7,16 @@ use comity_core::subjects::subject::SourceRecord;
 
 use super::delist::table_motion;
 use super::entry::{breadcrumbs, entry_of, name};
-use crate::entry_search;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, Choice, CompleteForm, Confirm, Item, Search};
+use crate::list::entry_search;
+use crate::list::side_by_side::SideBySide;
 use crate::messages::problem::Problem;
 use crate::pages::approvals::cautions::ballot_in_the_way;
 use crate::pages::list_work::pair_address;
 use crate::server::request_context::RequestContext;
-use crate::side_by_side::SideBySide;
 
 texts! { struct Words {
     title: "Propose to merge {} and {}", "Proposer la fusion de {} et {}";

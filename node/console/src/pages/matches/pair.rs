@@ -13,13 +13,13 @@ use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, Choice, Fact, Form, Item};
+use crate::list::side_by_side::SideBySide;
 use crate::messages::problem::Problem;
 use crate::pages::gaps::found::{self, GAP, KIND};
 use crate::pages::list_work::{ListingsPage, MATCHES_PATH, PAIR_PATH, Sections, pair_address};
 use crate::records::case::source_record;
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;
-use crate::side_by_side::SideBySide;
 
 texts! { struct Words {
     title: "Are {} and {} the same?", "{} et {} : même personne ou entité ?";

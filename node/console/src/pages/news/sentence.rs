@@ -8,7 +8,7 @@ use comity_core::{RecordId, RecordKind};
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::parts::Cell;
-use crate::motion::kind_name;
+use crate::list::motion::kind_name;
 
 // Each sentence has the state, if the event has one, and then the name or the count.
 texts! { struct Words {

@@ -2,10 +2,10 @@
 
 use comity_client::answer::{ProposalStatus, Record, RecordState};
 
-use crate::ballot_outcome;
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Tone};
+use crate::list::ballot_outcome;
 
 texts! { struct Words {
     draft: "draft", "projet";

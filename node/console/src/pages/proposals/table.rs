@@ -10,18 +10,18 @@ use futures::future::try_join_all;
 
 use super::record::{form_etag, own_proposal};
 use crate::approvals::signatures;
-use crate::entry_search;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, Change, Choice, CompleteForm, Confirm, Item, Search};
+use crate::list::entry_search;
+use crate::list::text_change::TextChange;
 use crate::messages::problem::Problem;
 use crate::pages::approvals::cautions::{ballot_in_the_way, cautions};
 use crate::records::case::Case;
 use crate::records::links::name_links;
 use crate::records::translations;
 use crate::server::request_context::RequestContext;
-use crate::text_change::TextChange;
 
 texts! { struct Words {
     title: "Table the proposal on {}", "Déposer la proposition concernant {}";

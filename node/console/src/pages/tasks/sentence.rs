@@ -14,7 +14,7 @@ use comity_core::subjects::subject::Slug;
 use super::words::Words;
 use crate::language::Language;
 use crate::language::texts::fill;
-use crate::motion;
+use crate::list::motion;
 use crate::pages::gaps::found::KIND;
 use crate::pages::list_work::{GAPS_PATH, LISTS_PATH, gap_address, pair_address};
 use crate::pages::{inquiries, list, record_page, requests};

@@ -12,9 +12,9 @@ use super::words::Words;
 use crate::language::Language;
 use crate::language::texts::fill;
 use crate::layout::parts::Cell;
+use crate::list::{ballot_outcome, motion};
 use crate::pages::record_page;
 use crate::records::case::incident_cell;
-use crate::{ballot_outcome, motion};
 
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Sentences {

@@ -6,10 +6,10 @@ use std::collections::BTreeMap;
 use comity_client::answer::{Ballot, Consequences};
 use comity_core::list::BallotAnswer;
 
-use crate::consequences;
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Tone};
+use crate::list::consequences;
 
 texts! { struct Words {
     adopted: "Adopted", "Adopté";

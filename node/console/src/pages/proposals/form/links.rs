@@ -4,10 +4,10 @@ use comity_client::answer::Entry;
 use comity_core::list::entry_graph::{End, Period};
 use comity_core::subjects::subject::{Link, SourceRecord};
 
-use crate::entry_search::{self, CHOICES_MAX, entry_number};
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Choice, field_id};
+use crate::list::entry_search::{self, CHOICES_MAX, entry_number};
 use crate::messages::problem::Problem;
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::reader::Reader;

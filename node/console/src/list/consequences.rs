@@ -5,9 +5,9 @@ use comity_client::answer::Consequences;
 use comity_core::MemberId;
 use comity_core::list::{BallotOutcome, Consequence};
 
-use crate::ballot_outcome;
 use crate::language::texts::{fill, texts};
 use crate::language::{Language, capitalised};
+use crate::list::ballot_outcome;
 
 texts! { struct Words {
     refused: "The rules no longer allow this. {}", "Les règles ne le permettent plus. {}";
