@@ -24,15 +24,14 @@
 //! `cargo test --workspace console:: -- --include-ignored` visits every page of the table as every role, and checks it
 //! in a browser.
 
-mod applicant_copy;
 mod approvals;
-mod erasure_residue;
 mod language;
 mod layout;
 mod list;
 mod messages;
 mod pages;
 mod people;
+mod personal_data;
 mod records;
 mod server;
 mod sharing;
@@ -42,12 +41,12 @@ mod tour_stops;
 
 pub use comity_design::Emblem;
 
-pub use crate::applicant_copy::applicant_copy;
 pub use crate::language::Language;
 pub use crate::layout::emblem_file::read_emblem;
 pub use crate::layout::page::Page;
 pub use crate::pages::all as pages;
 pub use crate::pages::approvals::cautions::Warnings;
+pub use crate::personal_data::applicant_copy::applicant_copy;
 pub use crate::server::admission::{Admission, NotAdmitted};
 pub use crate::server::console::{Console, ConsoleSettings, Links, pages_for_node};
 pub use crate::server::guard::chosen_role;

@@ -9,12 +9,12 @@ use comity_core::{Role, Tier};
 use super::editor::marking::TIER;
 use super::record_page::{self, address_of};
 use crate::approvals::signatures;
-use crate::erasure_residue;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, Page, PageContent};
 use crate::layout::parts::{Cell, Choice, CompleteForm, Confirm, Fact, FormPage, Item};
 use crate::messages::problem::Problem;
+use crate::personal_data::erasure_residue;
 use crate::server::request_context::RequestContext;
 
 pub(super) const PAGES: &[Page] = &[Page {

@@ -4,12 +4,12 @@ use comity_client::answer::Titles;
 use comity_core::approvals::action::{Action, RecallAction, TakeBack};
 use comity_core::approvals::approval::Details;
 
-use crate::erasure_residue;
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Fact};
 use crate::messages::problem::Problem;
 use crate::pages::record_page::{address_of, name_of};
+use crate::personal_data::erasure_residue;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {

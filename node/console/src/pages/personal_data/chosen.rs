@@ -4,9 +4,7 @@ use comity_client::answer::{ApplicantCopy, ErasuresPreview, Titles};
 use comity_core::personal_data::erasure::ErasureResidue;
 use comity_core::{RecordId, Role};
 
-use crate::applicant_copy::applicant_copy;
 use crate::approvals::signatures;
-use crate::erasure_residue;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, File, PageContent};
@@ -14,6 +12,8 @@ use crate::layout::parts::{Cell, Choice, CompleteForm, Confirm, Fact, Item};
 use crate::messages::problem::Problem;
 use crate::pages::record_actions::erase::{next_step, remaining};
 use crate::pages::record_page::{self, RecordPage, address_of};
+use crate::personal_data::applicant_copy::applicant_copy;
+use crate::personal_data::erasure_residue;
 use crate::server::request_context::RequestContext;
 
 /// The name of the checkboxes.

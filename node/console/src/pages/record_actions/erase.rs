@@ -8,7 +8,6 @@ use comity_core::records::document::Document;
 use comity_core::{MemberId, RecordId, Role};
 
 use crate::approvals::signatures;
-use crate::erasure_residue;
 use crate::language::texts::{fill, texts};
 use crate::language::{Language, capitalised};
 use crate::layout::marking::HighestMarking;
@@ -16,6 +15,7 @@ use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Cell, Choice, CompleteForm, Confirm, Fact};
 use crate::messages::problem::Problem;
 use crate::pages::record_page::{self, RecordPage, address_of, for_operator};
+use crate::personal_data::erasure_residue;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {

@@ -1,0 +1,4 @@
+//! The copy for a person who asks what is held on them, and what an erasure leaves.
+
+pub(crate) mod applicant_copy;
+pub(crate) mod erasure_residue;
