@@ -30,14 +30,11 @@ mod layout;
 mod list;
 mod messages;
 mod pages;
-mod people;
 mod personal_data;
 mod records;
 mod server;
 mod sharing;
 mod tour;
-mod tour_bar;
-mod tour_stops;
 
 pub use comity_design::Emblem;
 
@@ -53,4 +50,4 @@ pub use crate::server::guard::chosen_role;
 pub use crate::server::link_file::Link;
 pub use crate::server::person::{CALLING, Person};
 pub use crate::sharing::permission::{Permission, Records};
-pub use crate::tour_stops::{Arrival, BankHit, BankResult, Detour, Scene, Tour, TourRequest};
+pub use crate::tour::tour_stops::{Arrival, BankHit, BankResult, Detour, Scene, Tour, TourRequest};

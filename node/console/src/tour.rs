@@ -1,5 +1,9 @@
 //! For a demonstration: the page where the tour begins and ends, its button "Next", and the page of its bank.
 
+pub(crate) mod people;
+pub(crate) mod tour_bar;
+pub(crate) mod tour_stops;
+
 use std::sync::Arc;
 
 use askama::Template;
@@ -18,7 +22,7 @@ use crate::server::guard::CheckedRequest;
 use crate::server::request_context::{REQUEST_ID, TOKEN};
 use crate::server::secrets::FormOf;
 use crate::server::shared::Shared;
-use crate::tour_stops::{Arrival, BankResult, Detour, Scene, TourRequest};
+use crate::tour::tour_stops::{Arrival, BankResult, Detour, Scene, TourRequest};
 
 texts! { struct Words {
     title: "The tour, and more to see", "La visite, et d’autres choses à voir";

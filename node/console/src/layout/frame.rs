@@ -20,8 +20,8 @@ use crate::server::person::Person;
 use crate::server::request_context::{RequestContext, is_within};
 use crate::server::secrets::FormOf;
 use crate::server::shared::Shared;
-use crate::tour_bar::Bar;
-use crate::tour_stops::Arrival;
+use crate::tour::tour_bar::Bar;
+use crate::tour::tour_stops::Arrival;
 
 texts! { pub(crate) struct Words {
     service: "Sanctions casework", "Instruction des dossiers de sanctions";

@@ -14,7 +14,7 @@ use crate::server::own_user::OwnUserListener;
 use crate::server::person::Person;
 use crate::server::shared::{Mode, Shared};
 use crate::server::{guard, routes};
-use crate::tour_stops::Tour;
+use crate::tour::tour_stops::Tour;
 
 /// Pages on this machine's loopback address.
 pub struct Console {

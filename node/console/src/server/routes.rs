@@ -22,8 +22,9 @@ use crate::server::notices::Notice;
 use crate::server::request_context::{REQUEST_ID, TOKEN};
 use crate::server::secrets::FormOf;
 use crate::server::shared::Shared;
-use crate::tour_stops::Tour;
-use crate::{pages, people, tour};
+use crate::tour::people;
+use crate::tour::tour_stops::Tour;
+use crate::{pages, tour};
 
 /// The routes of a console on loopback, where a link signs people in.
 pub(crate) fn with_sign_in() -> Router<Arc<Shared>> {

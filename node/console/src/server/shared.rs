@@ -17,7 +17,7 @@ use crate::server::moment::Moment;
 use crate::server::person::{Connections, Person};
 use crate::server::secrets::Secrets;
 use crate::server::sign_in::SignIn;
-use crate::tour_stops::Tour;
+use crate::tour::tour_stops::Tour;
 
 /// The names of this machine that no other machine can take. Behind `ssh -L`, the browser uses another port than the console.
 const LOOPBACK_HOSTS: [&str; 3] = ["127.0.0.1", "localhost", "[::1]"];

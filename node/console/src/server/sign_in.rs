@@ -6,7 +6,7 @@ use std::time::Duration;
 use crate::layout::marking::HighestMarking;
 use crate::server::moment::Moment;
 use crate::server::secrets::Secrets;
-use crate::tour_stops::Arrival;
+use crate::tour::tour_stops::Arrival;
 
 /// How long a link for one use is valid.
 const LINK: Duration = Duration::from_secs(60);

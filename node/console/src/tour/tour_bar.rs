@@ -5,7 +5,7 @@
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::parts::Form;
-use crate::tour_stops::{Arrival, Detour, Scene};
+use crate::tour::tour_stops::{Arrival, Detour, Scene};
 
 texts! { struct Words {
     stop: "Stop {} of 5:", "Étape {} sur 5 :";

@@ -22,7 +22,7 @@ use crate::server::person::Person;
 use crate::server::request_context::{REQUEST_ID, TOKEN};
 use crate::server::secrets::FormOf;
 use crate::server::shared::Shared;
-use crate::tour_bar;
+use crate::tour::tour_bar;
 
 texts! { struct Words {
     title: "Agree on sanctions and keep your secrets", "Des sanctions décidées ensemble, des secrets préservés";
