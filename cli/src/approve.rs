@@ -38,7 +38,7 @@ use self::calls::{about, get, key_file, not_approved};
 pub(crate) use self::change::{note_returning, show_amendment};
 use self::list::{Filter, StatusFilter, WAITING_MAX};
 use crate::client_errors::Explained as _;
-use crate::links;
+use crate::records::links;
 use crate::refusal::CallContext;
 use crate::session::Session;
 use crate::{tabled_page, typed};

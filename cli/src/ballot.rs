@@ -287,7 +287,7 @@ async fn show(session: &mut Session<'_>, node: &Node, ballot: &Ballot) -> Result
         amendment::show(session, node, &tabled).await?;
     }
     crate::approve::warnings::caution(session, &ballot.cautions);
-    crate::links::show_ends(session, node, &ballot.public_part).await
+    crate::records::links::show_ends(session, node, &ballot.public_part).await
 }
 
 async fn acknowledge(session: &mut Session<'_>, digits: &str) -> Result<(), Failure> {

@@ -11,11 +11,12 @@ use comity_offline::failure::Failure;
 use comity_offline::output::Output;
 
 use crate::demonstration::{DemoOptions, Demonstration};
+use crate::records::changes;
 use crate::session::{GlobalOptions, Session};
 use crate::short_ids::ShortIds;
 use crate::{
-    approve, audit, ballot, changes, console, context, delisting, dossier, gaps, help, importing, list, matching,
-    measure, member, node_status, personal_data, pki, policy, recall, records, release, tasks, typed,
+    approve, audit, ballot, console, context, delisting, dossier, gaps, help, importing, list, matching, measure,
+    member, node_status, personal_data, pki, policy, recall, records, release, tasks, typed,
 };
 
 const FIRST_STEPS: &str = "First steps:

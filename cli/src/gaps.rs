@@ -14,7 +14,7 @@ use comity_core::subjects::subject::SourceRecord;
 use comity_offline::failure::Failure;
 
 use self::options::{DismissOptions, DraftOptions, FilterOptions, JudgeOptions};
-use crate::marking::MarkingOptions;
+use crate::records::marking::MarkingOptions;
 use crate::selection::Selection;
 use crate::session::Session;
 

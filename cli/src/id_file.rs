@@ -7,7 +7,7 @@ use comity_import::text;
 use comity_offline::failure::Failure;
 use comity_system::file::read_bounded;
 
-use crate::draft_file::name_of;
+use crate::records::draft_file::name_of;
 
 const FILE_MAX_BYTES: u64 = 1024 * 1024;
 /// The most invalid lines that an error names.

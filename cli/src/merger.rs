@@ -6,7 +6,7 @@ use comity_core::list::Motion;
 use comity_offline::failure::Failure;
 use comity_offline::output::Format;
 
-use crate::documents;
+use crate::records::documents;
 use crate::refusal::CallContext;
 use crate::session::Session;
 

@@ -11,7 +11,7 @@ use comity_offline::failure::Failure;
 use comity_offline::member_codes::joined;
 use serde::de::DeserializeOwned;
 
-use crate::draft_file::{DraftFileError, DraftText, Versioned};
+use crate::records::draft_file::{DraftFileError, DraftText, Versioned};
 use crate::refusal::CallContext;
 use crate::session::Session;
 use crate::typed::{self, PartyList};

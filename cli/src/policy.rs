@@ -18,8 +18,8 @@ use comity_offline::page::{Page, clean, table};
 use serde::Serialize;
 
 use self::file::{COMMENT, read_policy};
-use crate::draft_file::{Versioned, with_version_line, without_version_line};
 use crate::party_groups::{self, party_or_group};
+use crate::records::draft_file::{Versioned, with_version_line, without_version_line};
 use crate::refusal::CallContext;
 use crate::session::Session;
 use crate::{approve, when, wire};

@@ -1,12 +1,20 @@
 //! Records: what the nouns `proposal`, `incident`, `evidence`, `opinion` and `inquiry` have in common.
 
+pub(crate) mod changes;
 mod chosen;
+pub(crate) mod documents;
+pub mod draft_file;
+pub(crate) mod drafts;
 mod editing;
 pub(crate) mod evidence;
+pub(crate) mod filtered_drafts;
 pub(crate) mod holders;
 pub(crate) mod incident;
 pub(crate) mod inquiry;
+pub(crate) mod links;
+pub(crate) mod marking;
 pub(crate) mod opinion;
+pub(crate) mod own_spreadsheet;
 pub(crate) mod proposal;
 mod tabling;
 pub(crate) mod view;
@@ -29,7 +37,6 @@ pub(crate) use view::title;
 use view::{RecordView, RecordsView};
 
 use crate::approve;
-use crate::documents;
 use crate::party_groups;
 use crate::refusal::CallContext;
 use crate::session::Session;
@@ -197,7 +204,7 @@ async fn show(session: &mut Session<'_>, kind: RecordKind, id: RecordId) -> Resu
         .output
         .show(&RecordView::of(&record, status.as_ref()), |style| view::page(style, &record, status.as_ref()))?;
     crate::approve::warnings::caution(session, &record.cautions);
-    crate::links::show_ends(session, &node, &record).await
+    crate::records::links::show_ends(session, &node, &record).await
 }
 
 async fn statuses(node: &Node, records: &[Record]) -> Result<Vec<ProposalStatus>, Failure> {

@@ -4,7 +4,7 @@ use comity_client::{Tabled, TabledText, fingerprints};
 use comity_core::list::Motion;
 use comity_offline::page::Page;
 
-use crate::documents;
+use crate::records::documents;
 
 /// Shows the whole motion and its text.
 pub(crate) fn show(page: &mut Page, tabled: &Tabled) {

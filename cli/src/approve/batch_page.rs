@@ -14,7 +14,7 @@ use super::calls::about;
 use super::{change, item_page, seen, status};
 use crate::batches::{id_in_cell, name_in_cell};
 use crate::client_errors::Explained as _;
-use crate::links;
+use crate::records::links;
 use crate::session::Session;
 
 const PAGE_ITEMS: usize = 20;

@@ -11,7 +11,8 @@ use comity_offline::page::{Page, one_line};
 use serde_json::json;
 
 use super::{change, outcome};
-use crate::{consequences, documents, wire};
+use crate::records::documents;
+use crate::{consequences, wire};
 
 pub(super) fn show(page: &mut Page, item: &BatchItem, of: usize, to_sign: Option<&ToSign>) {
     page.heading(&format!("=== Item {} of {of}: {}", item.number, one_line(&item.name)));

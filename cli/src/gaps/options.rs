@@ -8,7 +8,7 @@ use comity_core::official::gaps::{GapId, GapKind, GivenParts};
 use comity_core::subjects::subject::Slug;
 use comity_core::values::edtf::PartialDate;
 
-use crate::marking::MarkingOptions;
+use crate::records::marking::MarkingOptions;
 use crate::typed;
 
 /// Which gaps.

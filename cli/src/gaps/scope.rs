@@ -15,7 +15,7 @@ use comity_offline::page::table;
 use comity_system::file::read_bounded;
 use serde::Serialize;
 
-use crate::draft_file::{with_version_line, without_version_line};
+use crate::records::draft_file::{with_version_line, without_version_line};
 use crate::refusal::CallContext;
 use crate::selection::Limit;
 use crate::session::Session;

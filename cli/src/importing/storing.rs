@@ -20,7 +20,7 @@ use serde::Serialize;
 
 use super::reading::Reading;
 use super::show;
-use crate::marking::MarkingOptions;
+use crate::records::marking::MarkingOptions;
 use crate::refusal::CallContext;
 use crate::session::Session;
 

@@ -12,9 +12,10 @@ use comity_offline::page::{Page, Style, table};
 use serde::Serialize;
 
 use crate::measure::lines::measure_lines;
+use crate::records::{documents, links};
 use crate::refusal::CallContext;
 use crate::session::Session;
-use crate::{documents, links, when};
+use crate::when;
 
 /// For a status or a ground of a newer node.
 const UNKNOWN: &str = "unknown to this version";

@@ -9,7 +9,7 @@ use comity_core::subjects::subject::{SourceRecord, Subject};
 use comity_offline::failure::Failure;
 
 use super::candidates::{CandidateOptions, candidates, decided, refused};
-use crate::documents::side_by_side;
+use crate::records::documents::side_by_side;
 use crate::refusal::CallContext;
 use crate::session::Session;
 

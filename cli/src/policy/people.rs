@@ -13,10 +13,11 @@ use comity_offline::failure::Failure;
 use comity_offline::page::{Page, table};
 use serde::Serialize;
 
-use crate::draft_file::Versioned;
+use crate::records::draft_file;
+use crate::records::draft_file::Versioned;
 use crate::refusal::CallContext;
 use crate::session::Session;
-use crate::{approve, draft_file, records, when};
+use crate::{approve, records, when};
 
 /// An example of clearances.
 pub(super) const EXAMPLE: &str = include_str!("people.yaml");

@@ -7,10 +7,11 @@ use comity_core::members::pins::Pins;
 use comity_offline::failure::Failure;
 use comity_offline::page::{Page, table};
 
-use crate::draft_file::Versioned;
+use crate::records::draft_file;
+use crate::records::draft_file::Versioned;
 use crate::refusal::CallContext;
 use crate::session::Session;
-use crate::{approve, draft_file, records, when};
+use crate::{approve, records, when};
 
 const EXAMPLE: &str = "\
 # With `enforced: true`, the node admits only these keys. Yours and your approver's must be among them.

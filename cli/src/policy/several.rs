@@ -11,7 +11,7 @@ use comity_offline::page::{Page, Style};
 use serde::Serialize;
 
 use super::file::{COMMENT, read_policy};
-use crate::draft_file::{Versioned, name_of, without_version_line};
+use crate::records::draft_file::{Versioned, name_of, without_version_line};
 use crate::refusal::CallContext;
 use crate::session::Session;
 use crate::{approve, party_groups, policy_preview};

@@ -14,9 +14,10 @@ use comity_offline::page::one_line;
 
 use super::chosen::{ChosenProposals, Named};
 use super::{asked, get};
+use crate::approve;
 use crate::batches::{ensure_fits, set_refused};
+use crate::records::filtered_drafts;
 use crate::session::Session;
-use crate::{approve, filtered_drafts};
 
 /// Which proposals are tabled.
 #[derive(Debug, Clone, Args)]

@@ -8,7 +8,7 @@ use comity_core::values::edtf::DateRange;
 use comity_offline::page::one_line;
 use serde::Serialize;
 
-use crate::links;
+use crate::records::links;
 
 #[derive(Debug, Serialize)]
 pub(super) struct Walk<'a> {

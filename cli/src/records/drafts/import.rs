@@ -14,7 +14,7 @@ use super::missing::MissingRows;
 use super::own_rows::{self, OwnRows};
 use super::saving::{self, SaveOptions};
 use super::selection::refused;
-use crate::own_spreadsheet::{self, MapOptions};
+use crate::records::own_spreadsheet::{self, MapOptions};
 use crate::session::Session;
 
 #[derive(Debug, Clone, Args)]

@@ -19,7 +19,7 @@ use super::new_link::{NewLink, TypedLink};
 use super::report::Row;
 use super::saving::{self, SaveOptions};
 use super::selection::{Selection, Whose};
-use crate::marking::MarkingOptions;
+use crate::records::marking::MarkingOptions;
 use crate::session::Session;
 
 /// A larger file has more characters than a statement can have.

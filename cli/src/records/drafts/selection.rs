@@ -11,9 +11,10 @@ use comity_core::records::proposal::Proposal;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 
+use crate::records::filtered_drafts;
 use crate::refusal::CallContext;
 use crate::session::Session;
-use crate::{filtered_drafts, id_file, typed};
+use crate::{id_file, typed};
 
 /// Whose drafts a filter takes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
