@@ -13,10 +13,11 @@ use comity_offline::output::Output;
 use crate::demonstration::{DemoOptions, Demonstration};
 use crate::records::changes;
 use crate::session::{GlobalOptions, Session};
+use crate::sharing::{dossier, policy, recall, release};
 use crate::short_ids::ShortIds;
 use crate::{
-    approve, audit, ballot, console, context, delisting, dossier, gaps, help, importing, list, matching, measure,
-    member, node_status, personal_data, pki, policy, recall, records, release, tasks, typed,
+    approve, audit, ballot, console, context, delisting, gaps, help, importing, list, matching, measure, member,
+    node_status, personal_data, pki, records, tasks, typed,
 };
 
 const FIRST_STEPS: &str = "First steps:

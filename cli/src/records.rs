@@ -37,9 +37,9 @@ pub(crate) use view::title;
 use view::{RecordView, RecordsView};
 
 use crate::approve;
-use crate::party_groups;
 use crate::refusal::CallContext;
 use crate::session::Session;
+use crate::sharing::party_groups;
 use crate::when::Until;
 use crate::wire;
 

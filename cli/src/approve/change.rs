@@ -46,8 +46,8 @@ pub(super) fn show(page: &mut Page, details: &Details, is_pending: bool) -> Valu
     let policies = std::mem::take(&mut rest.policies);
     let gained = rest.gained.take();
     if is_pending {
-        crate::policy_preview::show(page, &policies);
-        gained.iter().for_each(|gained| crate::policy_preview::show_gained(page, gained));
+        crate::sharing::policy_preview::show(page, &policies);
+        gained.iter().for_each(|gained| crate::sharing::policy_preview::show_gained(page, gained));
     }
     let (reaches, parties) = (std::mem::take(&mut rest.reaches), std::mem::take(&mut rest.parties));
     if !reaches.is_empty() || !parties.is_empty() {
@@ -56,7 +56,7 @@ pub(super) fn show(page: &mut Page, details: &Details, is_pending: bool) -> Valu
     for (parties, ReleasePreview { record, sees, missing, .. }) in ReleasePreview::grouped(&reaches) {
         let sees = match sees {
             None => format!("NOTHING of {record}{}", missing.first().map(|why| format!(": {why}")).unwrap_or_default()),
-            Some(sees) => crate::policy_preview::seen(*record, *sees),
+            Some(sees) => crate::sharing::policy_preview::seen(*record, *sees),
         };
         let codes = member_codes::joined(&parties, ", ");
         if parties.len() <= CODES_IN_LABEL {

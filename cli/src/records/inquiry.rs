@@ -15,11 +15,11 @@ use super::view::{RecordsView, title};
 use super::warn_if_overdue;
 use super::{ShareOptions, ensure_kind, show_dry_run};
 use crate::approve;
-use crate::party_groups::read_document;
 use crate::records::draft_file::{self, Versioned};
 use crate::refusal::CallContext;
 use crate::selection::Selection;
 use crate::session::Session;
+use crate::sharing::party_groups::read_document;
 
 const KIND: RecordKind = RecordKind::Inquiry;
 

@@ -11,10 +11,11 @@ use comity_offline::page::{Page, Style};
 use serde::Serialize;
 
 use super::file::{COMMENT, read_policy};
+use crate::approve;
 use crate::records::draft_file::{Versioned, name_of, without_version_line};
 use crate::refusal::CallContext;
 use crate::session::Session;
-use crate::{approve, party_groups, policy_preview};
+use crate::sharing::{party_groups, policy_preview};
 
 /// The partner, if only one code is named.
 pub(super) fn only_party(named: &[PartyOrGroup]) -> Option<MemberId> {

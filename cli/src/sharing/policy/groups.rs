@@ -10,9 +10,9 @@ use comity_offline::member_codes::joined;
 use comity_offline::page::table;
 use serde::Serialize;
 
-use crate::party_groups::{LIST_COMMAND, note_left_out, unknown};
 use crate::refusal::CallContext;
 use crate::session::Session;
+use crate::sharing::party_groups::{LIST_COMMAND, note_left_out, unknown};
 use crate::{approve, wire};
 
 /// The verbs of `comity policy group`.

@@ -11,10 +11,10 @@ use comity_offline::page::{Page, Style, clean, table};
 use serde_json::Value;
 
 use super::file::read_policy;
-use crate::party_groups;
 use crate::records::show_command;
 use crate::refusal::CallContext;
 use crate::session::Session;
+use crate::sharing::party_groups;
 
 /// Examples of test cases.
 pub(super) const CASES_EXAMPLE: &str = include_str!("cases.yaml");
