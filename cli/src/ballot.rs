@@ -18,10 +18,11 @@ use comity_core::messages::reason::Reason;
 use comity_offline::failure::Failure;
 
 use self::chosen::{ManyBallots, Named};
+use crate::approvals::approve;
 use crate::client_errors::{Explain as _, Explained as _};
 use crate::refusal::CallContext;
 use crate::session::Session;
-use crate::{approve, consequences, typed, wire};
+use crate::{consequences, typed, wire};
 
 /// The verbs of `comity ballot`.
 #[derive(Debug, Clone, Subcommand)]
@@ -286,7 +287,7 @@ async fn show(session: &mut Session<'_>, node: &Node, ballot: &Ballot) -> Result
     if ballot.is_open() {
         amendment::show(session, node, &tabled).await?;
     }
-    crate::approve::warnings::caution(session, &ballot.cautions);
+    crate::approvals::approve::warnings::caution(session, &ballot.cautions);
     crate::records::links::show_ends(session, node, &ballot.public_part).await
 }
 

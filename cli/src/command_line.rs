@@ -10,14 +10,15 @@ use comity_offline::EXIT_CODES;
 use comity_offline::failure::Failure;
 use comity_offline::output::Output;
 
+use crate::approvals::{approve, tasks};
 use crate::demonstration::{DemoOptions, Demonstration};
 use crate::records::changes;
 use crate::session::{GlobalOptions, Session};
 use crate::sharing::{dossier, policy, recall, release};
 use crate::short_ids::ShortIds;
 use crate::{
-    approve, audit, ballot, console, context, delisting, gaps, help, importing, list, matching, measure, member,
-    node_status, personal_data, pki, records, tasks, typed,
+    audit, ballot, console, context, delisting, gaps, help, importing, list, matching, measure, member, node_status,
+    personal_data, pki, records, typed,
 };
 
 const FIRST_STEPS: &str = "First steps:

@@ -13,7 +13,7 @@ use comity_offline::page::table;
 use jiff::civil::Date;
 use serde::Serialize;
 
-use crate::approve;
+use crate::approvals::approve;
 use crate::records::warn_if_hidden_from;
 use crate::refusal::CallContext;
 use crate::selection::Selection;

@@ -6,10 +6,9 @@
 //! All output goes through [`Output`]: data to stdout, everything else
 //! to stderr.
 
-mod approve;
+mod approvals;
 mod audit;
 mod ballot;
-mod batches;
 mod client_errors;
 mod command_line;
 mod consequences;
@@ -41,7 +40,6 @@ mod session;
 mod sharing;
 mod short_ids;
 mod tabled_page;
-mod tasks;
 mod typed;
 mod when;
 mod wire;

@@ -13,7 +13,7 @@ use comity_offline::failure::Failure;
 use comity_offline::page::table;
 use serde::Serialize;
 
-use crate::approve;
+use crate::approvals::approve;
 use crate::list::entry;
 use crate::refusal::CallContext;
 use crate::session::Session;

@@ -4,7 +4,7 @@ use comity_client::answer::Ballot;
 use comity_core::list::{Motion, Statement};
 use comity_offline::failure::Failure;
 
-use crate::approve;
+use crate::approvals::approve;
 use crate::refusal::CallContext;
 use crate::session::Session;
 

@@ -155,8 +155,8 @@ async fn restore(session: &mut Session<'_>, reason: String, yes: bool) -> Result
     let asked = CallContext::about("access log", "comity node status");
     let approval = answer::declare_loss(&node, &reason).await.map_err(|e| asked.refused(e))?;
     let whole = answer::Approval::get(&node, &approval.id).await.map_err(|e| asked.refused(e))?;
-    crate::approve::note_returning(session, &whole);
-    crate::approve::deferred(session, &node, approval, |_| false).await
+    crate::approvals::approve::note_returning(session, &whole);
+    crate::approvals::approve::deferred(session, &node, approval, |_| false).await
 }
 
 async fn start_unconfirmed(session: &mut Session<'_>, reason: String, yes: bool) -> Result<(), Failure> {

@@ -36,7 +36,7 @@ use serde::Serialize;
 pub(crate) use view::title;
 use view::{RecordView, RecordsView};
 
-use crate::approve;
+use crate::approvals::approve;
 use crate::refusal::CallContext;
 use crate::session::Session;
 use crate::sharing::party_groups;
@@ -176,7 +176,7 @@ pub(crate) async fn create(
     let asked = CallContext::about("draft", format!("comity {} {verb} --example", noun(kind)));
     let view = Record::create(&node, document, None).await.map_err(|e| asked.refused(e))?;
     session.output.show(&view, |_| format!("{}  {}  drafted: {}", view.id, view.banner, clean(&title(&view.title))))?;
-    crate::approve::warnings::caution(session, &view.cautions);
+    crate::approvals::approve::warnings::caution(session, &view.cautions);
     let mut next = format!("next:  comity {} share {} --with PARTY", noun(kind), view.id);
     if kind == RecordKind::Proposal {
         next.push_str(&format!(", or  comity proposal table {}", view.id));
@@ -203,7 +203,7 @@ async fn show(session: &mut Session<'_>, kind: RecordKind, id: RecordId) -> Resu
     session
         .output
         .show(&RecordView::of(&record, status.as_ref()), |style| view::page(style, &record, status.as_ref()))?;
-    crate::approve::warnings::caution(session, &record.cautions);
+    crate::approvals::approve::warnings::caution(session, &record.cautions);
     crate::records::links::show_ends(session, &node, &record).await
 }
 

@@ -9,7 +9,7 @@ use comity_offline::failure::Failure;
 use comity_offline::output::Format;
 use comity_offline::page::Page;
 
-use crate::approve;
+use crate::approvals::approve;
 use crate::refusal::CallContext;
 use crate::session::Session;
 

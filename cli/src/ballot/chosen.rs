@@ -9,7 +9,8 @@ use comity_core::list::tabled_together::BallotClass;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 
-use crate::{batches, id_file, typed};
+use crate::approvals::batches;
+use crate::{id_file, typed};
 
 /// The fewest digits that name a ballot, and the digits of a whole id.
 const DIGITS_MIN: usize = 4;

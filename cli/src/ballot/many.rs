@@ -13,10 +13,11 @@ use comity_offline::failure::Failure;
 use comity_offline::page::{Style, table};
 
 use super::chosen::Chosen;
-use crate::batches::{left_out_table, name_in_cell, set_refused};
+use crate::approvals::approve;
+use crate::approvals::batches::{left_out_table, name_in_cell, set_refused};
 use crate::client_errors::{Explain as _, Explained as _};
 use crate::session::Session;
-use crate::{approve, wire};
+use crate::wire;
 
 /// The vote that is cast on each ballot.
 #[derive(Debug)]

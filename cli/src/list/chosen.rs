@@ -11,7 +11,7 @@ use comity_core::list::EntryId;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 
-use crate::batches::{ensure_fits, set_refused};
+use crate::approvals::batches::{ensure_fits, set_refused};
 use crate::session::Session;
 use crate::{id_file, typed};
 

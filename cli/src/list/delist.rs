@@ -9,9 +9,10 @@ use comity_offline::failure::Failure;
 use comity_offline::page::one_line;
 
 use super::chosen::ChosenEntries;
-use crate::batches::set_refused;
+use crate::approvals::approve;
+use crate::approvals::batches::set_refused;
+use crate::motions;
 use crate::session::Session;
-use crate::{approve, motions};
 
 #[derive(Debug, Clone, Args)]
 #[command(group(ArgGroup::new("which").required(true)))]

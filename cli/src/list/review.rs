@@ -10,8 +10,8 @@ use comity_offline::failure::Failure;
 use comity_offline::page::one_line;
 
 use super::chosen::ChosenEntries;
-use crate::approve;
-use crate::batches::set_refused;
+use crate::approvals::approve;
+use crate::approvals::batches::set_refused;
 use crate::refusal::CallContext;
 use crate::session::Session;
 

@@ -10,8 +10,9 @@ use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 
 use super::dropped;
+use crate::approvals::{approve, batches};
 use crate::session::Session;
-use crate::{approve, batches, id_file, typed};
+use crate::{id_file, typed};
 
 pub(super) async fn attach(
     session: &mut Session<'_>,

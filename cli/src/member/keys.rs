@@ -15,7 +15,7 @@ use comity_identity::decision_key::{DecisionKey, KeyPlace};
 use comity_offline::failure::Failure;
 use serde::Serialize;
 
-use crate::approve;
+use crate::approvals::approve;
 use crate::client_errors::Explained as _;
 use crate::member::decision_key;
 use crate::refusal::CallContext;

@@ -13,7 +13,7 @@ use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use comity_offline::page::{Page, Style, one_line};
 
-use crate::approve;
+use crate::approvals::approve;
 use crate::records::asked;
 use crate::refusal::CallContext;
 use crate::remains;

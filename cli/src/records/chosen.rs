@@ -10,7 +10,7 @@ use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 
 use super::ensure_kind;
-use crate::batches::set_refused;
+use crate::approvals::batches::set_refused;
 use crate::session::Session;
 use crate::short_ids::{is_short_for, short_form};
 use crate::{id_file, typed};

@@ -13,7 +13,7 @@ use comity_offline::failure::Failure;
 use comity_offline::output::in_shell;
 
 use super::{asked, ensure_kind, get, noun, print_draft, show_command};
-use crate::approve;
+use crate::approvals::approve;
 use crate::records::draft_file::{self, Versioned};
 use crate::session::Session;
 

@@ -16,7 +16,7 @@ use comity_offline::failure::Failure;
 use self::own::own;
 use super::editing::{self, Replaced, Shares};
 use super::{ListOptions, ShareOptions, asked, ensure_kind, get, show_command, show_dry_run};
-use crate::approve;
+use crate::approvals::approve;
 use crate::records::draft_file::{self, Versioned};
 use crate::session::Session;
 use crate::sharing::party_groups;

@@ -14,7 +14,7 @@ use super::editing::{self, Replaced, Shares};
 use super::view::{RecordsView, title};
 use super::warn_if_overdue;
 use super::{ShareOptions, ensure_kind, show_dry_run};
-use crate::approve;
+use crate::approvals::approve;
 use crate::records::draft_file::{self, Versioned};
 use crate::refusal::CallContext;
 use crate::selection::Selection;

@@ -7,7 +7,7 @@ use comity_core::{RecordId, RecordKind};
 use comity_offline::failure::Failure;
 
 use super::{ListOptions, asked};
-use crate::approve;
+use crate::approvals::approve;
 use crate::session::Session;
 
 const KIND: RecordKind = RecordKind::Opinion;

@@ -14,8 +14,8 @@ use comity_offline::page::one_line;
 
 use super::chosen::{ChosenProposals, Named};
 use super::{asked, get};
-use crate::approve;
-use crate::batches::{ensure_fits, set_refused};
+use crate::approvals::approve;
+use crate::approvals::batches::{ensure_fits, set_refused};
 use crate::records::filtered_drafts;
 use crate::session::Session;
 

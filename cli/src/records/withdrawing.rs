@@ -48,7 +48,7 @@ pub(super) async fn withdraw(session: &mut Session<'_>, chosen: ChosenProposals,
     session.output.note(&rows(&style, &drafts));
     for draft in drafts.iter().filter(|draft| draft.held_by.iter().any(|holder| holder.is_lost_version)) {
         let whole = Record::get(&node, draft.id).await.map_err(|error| asked(draft.id).refused(error))?;
-        crate::approve::warnings::caution(session, &whole.last_copies_ended());
+        crate::approvals::approve::warnings::caution(session, &whole.last_copies_ended());
     }
     session.confirm(
         &format!("{} will be withdrawn, which cannot be undone", counted(drafts.len(), "draft")),
@@ -62,7 +62,10 @@ pub(super) async fn withdraw(session: &mut Session<'_>, chosen: ChosenProposals,
             Ok(RecordChange::Done(record)) => {
                 if !record.all_shares.is_empty() || !record.held_by.is_empty() {
                     let withdrawn = Record::get_with_grants(&node, *id).await;
-                    crate::approve::warnings::caution(session, &withdrawn.map(|it| it.grants).unwrap_or_default());
+                    crate::approvals::approve::warnings::caution(
+                        session,
+                        &withdrawn.map(|it| it.grants).unwrap_or_default(),
+                    );
                 }
                 view.records.push(*record);
             }

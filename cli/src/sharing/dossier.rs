@@ -14,9 +14,10 @@ use comity_core::records::document::IntendedUse;
 use comity_core::sharing::dossier::Addressee;
 use comity_offline::failure::Failure;
 
+use crate::approvals::approve;
 use crate::refusal::CallContext;
 use crate::session::Session;
-use crate::{approve, typed};
+use crate::typed;
 
 /// The verbs of `comity dossier`.
 #[derive(Debug, Clone, Subcommand)]

@@ -18,11 +18,12 @@ use comity_offline::page::{Page, clean, table};
 use serde::Serialize;
 
 use self::file::{COMMENT, read_policy};
+use crate::approvals::approve;
 use crate::records::draft_file::{Versioned, with_version_line, without_version_line};
 use crate::refusal::CallContext;
 use crate::session::Session;
 use crate::sharing::party_groups::{self, party_or_group};
-use crate::{approve, when, wire};
+use crate::{when, wire};
 
 /// The same example and schema files that the node's policy crate uses.
 const EXAMPLE: &str = include_str!("../../../node/policy/src/example.cedar");

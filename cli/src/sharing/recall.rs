@@ -10,11 +10,12 @@ use comity_offline::failure::Failure;
 use comity_offline::page::{Page, Style, table};
 use serde::Serialize;
 
+use crate::approvals::approve;
 use crate::records::asked;
 use crate::refusal::CallContext;
 use crate::selection::{Limit, Selection};
 use crate::session::Session;
-use crate::{approve, when};
+use crate::when;
 
 /// The most recalls that are shown.
 const RECALLS_MAX: usize = 100_000;

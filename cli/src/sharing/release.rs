@@ -12,12 +12,13 @@ use comity_offline::output::Format;
 use comity_offline::page::table;
 use serde::Serialize;
 
+use crate::approvals::approve;
 use crate::records::{asked, warn_if_hidden_from};
 use crate::refusal::CallContext;
 use crate::selection::Selection;
 use crate::session::Session;
 use crate::when::Until;
-use crate::{approve, typed, when};
+use crate::{typed, when};
 
 /// The verbs of `comity release`.
 #[derive(Debug, Clone, Subcommand)]

@@ -10,7 +10,7 @@ use comity_offline::page::Page;
 use serde_json::json;
 
 use super::own::own;
-use crate::approve::warnings::is_condition;
+use crate::approvals::approve::warnings::is_condition;
 use crate::records::asked;
 use crate::session::Session;
 

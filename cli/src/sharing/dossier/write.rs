@@ -19,7 +19,7 @@ use comity_offline::output::Output;
 use comity_offline::page::one_line;
 use serde_json::json;
 
-use crate::approve::dossier::warn_of_omissions;
+use crate::approvals::approve::dossier::warn_of_omissions;
 use crate::refusal::CallContext;
 use crate::session::Session;
 

@@ -10,10 +10,11 @@ use comity_offline::member_codes::joined;
 use comity_offline::page::table;
 use serde::Serialize;
 
+use crate::approvals::approve;
 use crate::refusal::CallContext;
 use crate::session::Session;
 use crate::sharing::party_groups::{LIST_COMMAND, note_left_out, unknown};
-use crate::{approve, wire};
+use crate::wire;
 
 /// The verbs of `comity policy group`.
 #[derive(Debug, Clone, Subcommand)]

@@ -13,11 +13,12 @@ use comity_offline::failure::Failure;
 use comity_offline::page::{Page, table};
 use serde::Serialize;
 
+use crate::approvals::approve;
 use crate::records::draft_file;
 use crate::records::draft_file::Versioned;
 use crate::refusal::CallContext;
 use crate::session::Session;
-use crate::{approve, records, when};
+use crate::{records, when};
 
 /// An example of clearances.
 pub(super) const EXAMPLE: &str = include_str!("people.yaml");

@@ -7,11 +7,12 @@ use comity_core::members::pins::Pins;
 use comity_offline::failure::Failure;
 use comity_offline::page::{Page, table};
 
+use crate::approvals::approve;
 use crate::records::draft_file;
 use crate::records::draft_file::Versioned;
 use crate::refusal::CallContext;
 use crate::session::Session;
-use crate::{approve, records, when};
+use crate::{records, when};
 
 const EXAMPLE: &str = "\
 # With `enforced: true`, the node admits only these keys. Yours and your approver's must be among them.

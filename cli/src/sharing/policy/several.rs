@@ -11,7 +11,7 @@ use comity_offline::page::{Page, Style};
 use serde::Serialize;
 
 use super::file::{COMMENT, read_policy};
-use crate::approve;
+use crate::approvals::approve;
 use crate::records::draft_file::{Versioned, name_of, without_version_line};
 use crate::refusal::CallContext;
 use crate::session::Session;
@@ -36,7 +36,7 @@ pub(super) async fn simulate(session: &mut Session<'_>, parties: Vec<PartyOrGrou
     let request = PoliciesRequest { parties, text };
     let view = preview(session, &request, file).await?;
     session.output.show(&view, |style| page(style, &view))?;
-    crate::approve::warnings::caution(session, &view.cautions);
+    crate::approvals::approve::warnings::caution(session, &view.cautions);
     let parties = as_argument(&request.parties);
     session.output.note(&format!("nothing was applied\nnext:  comity policy apply --party {parties} {file}"));
     Ok(())

@@ -187,7 +187,7 @@ pub(super) async fn simulate(session: &mut Session<'_>, party: MemberId, file: &
         }
         text
     })?;
-    crate::approve::warnings::caution(session, &view.cautions);
+    crate::approvals::approve::warnings::caution(session, &view.cautions);
     if view.unnamed > 0 {
         session.output.note(&format!("counted and not named here: {}", counted(view.unnamed, "change")));
     }

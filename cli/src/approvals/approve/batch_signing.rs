@@ -14,7 +14,7 @@ use comity_offline::page::one_line;
 
 use super::calls::{about, key_file};
 use super::{seen, status};
-use crate::batches::left_out_table;
+use crate::approvals::batches::left_out_table;
 use crate::client_errors::Explained as _;
 use crate::session::Session;
 

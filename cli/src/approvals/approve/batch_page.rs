@@ -12,7 +12,7 @@ use serde::Serialize;
 
 use super::calls::about;
 use super::{change, item_page, seen, status};
-use crate::batches::{id_in_cell, name_in_cell};
+use crate::approvals::batches::{id_in_cell, name_in_cell};
 use crate::client_errors::Explained as _;
 use crate::records::links;
 use crate::session::Session;
