@@ -12,13 +12,14 @@ use comity_offline::output::Output;
 
 use crate::approvals::{approve, tasks};
 use crate::demonstration::{DemoOptions, Demonstration};
+use crate::list::{ballot, delisting, measure};
 use crate::records::changes;
 use crate::session::{GlobalOptions, Session};
 use crate::sharing::{dossier, policy, recall, release};
 use crate::short_ids::ShortIds;
 use crate::{
-    audit, ballot, console, context, delisting, gaps, help, importing, list, matching, measure, member, node_status,
-    personal_data, pki, records, typed,
+    audit, console, context, gaps, help, importing, list, matching, member, node_status, personal_data, pki, records,
+    typed,
 };
 
 const FIRST_STEPS: &str = "First steps:

@@ -1,20 +1,27 @@
 //! `comity list`: the agreed list, its history, and its proof.
 
 mod attacks;
+pub(crate) mod ballot;
 mod catalog;
 mod chosen;
+pub(crate) mod consequences;
 mod delist;
+pub(crate) mod delisting;
 mod diff;
 mod entries;
 mod erase_texts;
 pub(crate) mod export;
 mod history;
 mod knowledge;
+pub(crate) mod measure;
+pub(crate) mod merger;
+pub(crate) mod motions;
 mod network;
 mod publication;
 mod publish;
 mod review;
 mod serve;
+pub(crate) mod tabled_page;
 #[cfg(test)]
 mod tests;
 mod watch;
@@ -32,7 +39,7 @@ use comity_offline::page::Page;
 pub(crate) use self::entries::get as entry;
 use crate::refusal::CallContext;
 use crate::session::Session;
-use crate::{motions, when};
+use crate::when;
 
 /// The verbs of `comity list`.
 #[derive(Debug, Clone, Subcommand)]

@@ -24,7 +24,7 @@ use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use comity_system::roster_files::read_genesis;
 
-use crate::motions;
+use crate::list::motions;
 use crate::session::Session;
 
 /// The verbs of `comity member`.

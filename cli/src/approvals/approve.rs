@@ -38,10 +38,11 @@ use self::calls::{about, get, key_file, not_approved};
 pub(crate) use self::change::{note_returning, show_amendment};
 use self::list::{Filter, StatusFilter, WAITING_MAX};
 use crate::client_errors::Explained as _;
+use crate::list::tabled_page;
 use crate::records::links;
 use crate::refusal::CallContext;
 use crate::session::Session;
-use crate::{tabled_page, typed};
+use crate::typed;
 
 /// The verbs of `comity approve`.
 #[derive(Debug, Clone, Subcommand)]
@@ -300,7 +301,7 @@ async fn show(
         }
         page.finish()
     })?;
-    crate::merger::show_entries(session, node, view.pending_motion()).await?;
+    crate::list::merger::show_entries(session, node, view.pending_motion()).await?;
     links::show_ends(session, node, &view).await?;
     // The page has said these.
     view.cautions.retain(|it| !warnings::is_condition(it) && !it.code.as_ref().is_some_and(CautionCode::prevents));

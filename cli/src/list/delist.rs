@@ -11,7 +11,7 @@ use comity_offline::page::one_line;
 use super::chosen::ChosenEntries;
 use crate::approvals::approve;
 use crate::approvals::batches::set_refused;
-use crate::motions;
+use crate::list::motions;
 use crate::session::Session;
 
 #[derive(Debug, Clone, Args)]

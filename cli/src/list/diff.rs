@@ -22,8 +22,8 @@ use comity_offline::page::{Page, Style};
 use comity_system::roster_files::read_genesis;
 use serde::Serialize;
 
+use crate::list::measure::lines::in_one_line;
 use crate::list::publication::leaves;
-use crate::measure::lines::in_one_line;
 use crate::refusal::CallContext;
 use crate::session::Session;
 

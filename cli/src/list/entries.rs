@@ -11,7 +11,7 @@ use comity_offline::member_codes::{in_cell, joined};
 use comity_offline::page::{Page, Style, table};
 use serde::Serialize;
 
-use crate::measure::lines::measure_lines;
+use crate::list::measure::lines::measure_lines;
 use crate::records::{documents, links};
 use crate::refusal::CallContext;
 use crate::session::Session;

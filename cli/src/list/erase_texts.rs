@@ -5,8 +5,8 @@ use comity_core::list::{EntryId, EntryTexts, Motion};
 use comity_offline::failure::Failure;
 
 use crate::list::history::LEAVES_MAX;
+use crate::list::motions;
 use crate::list::publication::leaves;
-use crate::motions;
 use crate::session::Session;
 
 #[derive(Debug, Clone, Args)]

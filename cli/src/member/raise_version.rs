@@ -7,8 +7,8 @@ use comity_core::{MemberId, counted};
 use comity_offline::failure::Failure;
 use jiff::Timestamp;
 
+use crate::list::motions;
 use crate::member::roster;
-use crate::motions;
 use crate::session::Session;
 
 pub(super) async fn run(session: &mut Session<'_>, next: u32, statement: String) -> Result<(), Failure> {

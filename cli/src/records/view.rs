@@ -88,7 +88,7 @@ pub(super) fn status_text(state: RecordState, status: &ProposalStatus) -> String
         ProposalStatus::Adopted { entry, is_amendment: false, .. } => format!("adopted as {entry}"),
         ProposalStatus::Adopted { entry, is_amendment: true, .. } => format!("adopted, amends {entry}"),
         ProposalStatus::Annulled { entry, .. } => format!("annulled with {entry}"),
-        ProposalStatus::Rejected { reason, .. } => crate::ballot::outcome::in_words(reason),
+        ProposalStatus::Rejected { reason, .. } => crate::list::ballot::outcome::in_words(reason),
         ProposalStatus::BallotWithdrawn { .. } => "ballot withdrawn".to_owned(),
         ProposalStatus::NotAdopted => "not adopted".to_owned(),
         ProposalStatus::Withdrawn => "withdrawn".to_owned(),

@@ -15,7 +15,7 @@ use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 
 use super::shown_items::ShownItems;
-use crate::consequences;
+use crate::list::consequences;
 use crate::session::Session;
 
 /// The file for this approval and context; `None` if there is no state folder.

@@ -9,8 +9,9 @@ use comity_offline::page::{Page, clean};
 use serde::Serialize;
 
 use super::{outcome, summary};
+use crate::list::consequences;
 use crate::session::Session;
-use crate::{consequences, when};
+use crate::when;
 
 /// The state, or that a pending approval has lapsed, and why.
 pub(super) fn in_words(view: &Approval) -> String {

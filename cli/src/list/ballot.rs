@@ -20,9 +20,10 @@ use comity_offline::failure::Failure;
 use self::chosen::{ManyBallots, Named};
 use crate::approvals::approve;
 use crate::client_errors::{Explain as _, Explained as _};
+use crate::list::consequences;
 use crate::refusal::CallContext;
 use crate::session::Session;
-use crate::{consequences, typed, wire};
+use crate::{typed, wire};
 
 /// The verbs of `comity ballot`.
 #[derive(Debug, Clone, Subcommand)]
@@ -283,7 +284,7 @@ async fn find(node: &Node, digits: &str) -> Result<Ballot, Failure> {
 async fn show(session: &mut Session<'_>, node: &Node, ballot: &Ballot) -> Result<(), Failure> {
     let tabled = ballot.tabled(node).explained()?;
     session.output.show(ballot, |style| show::page(style, ballot, &tabled))?;
-    crate::merger::show_entries(session, node, ballot.is_open().then(|| tabled.motion())).await?;
+    crate::list::merger::show_entries(session, node, ballot.is_open().then(|| tabled.motion())).await?;
     if ballot.is_open() {
         amendment::show(session, node, &tabled).await?;
     }
