@@ -12,7 +12,7 @@ use serde::{Serialize, Serializer};
 
 use super::options::FilterOptions;
 use super::{advice, scope};
-use crate::importing::lists;
+use crate::official::importing::lists;
 use crate::refusal::CallContext;
 use crate::session::Session;
 

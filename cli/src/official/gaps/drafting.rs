@@ -12,7 +12,7 @@ use comity_offline::failure::Failure;
 use super::drafts_view::DraftsView;
 use super::incomplete;
 use super::options::{DraftOptions, FilterOptions};
-use crate::matching::undecided;
+use crate::official::matching::undecided;
 use crate::refusal::CallContext;
 use crate::session::Session;
 
