@@ -25,7 +25,6 @@ mod personal_data;
 mod quorum;
 pub mod records;
 mod refusal;
-mod remains;
 mod selection;
 mod session;
 mod sharing;

@@ -2,6 +2,7 @@
 
 mod copy;
 mod erase;
+pub(crate) mod remains;
 mod search;
 
 use clap::Subcommand;

@@ -14,9 +14,9 @@ use comity_offline::failure::Failure;
 use comity_offline::page::{Page, Style, one_line};
 
 use crate::approvals::approve;
+use crate::personal_data::remains;
 use crate::records::asked;
 use crate::refusal::CallContext;
-use crate::remains;
 use crate::session::Session;
 use crate::typed;
 

@@ -70,12 +70,15 @@ pub(super) fn show(page: &mut Page, details: &Details, is_pending: bool) -> Valu
         page.heading("What becomes of each record");
     }
     for planned in rest.erasures.drain(..) {
-        let fate = crate::remains::fate(&planned.parties, &planned.authorities, planned.is_stopped);
+        let fate = crate::personal_data::remains::fate(&planned.parties, &planned.authorities, planned.is_stopped);
         page.field("record", format!("{}: {fate}", planned.record));
     }
     if !rest.remains.is_empty() {
         page.heading("What the erasure does not remove");
-        page.fields("remains", rest.remains.drain(..).filter_map(|remainder| crate::remains::line(&remainder)));
+        page.fields(
+            "remains",
+            rest.remains.drain(..).filter_map(|remainder| crate::personal_data::remains::line(&remainder)),
+        );
     }
     rest.records.iter_mut().for_each(upgrade);
     let mut rest = with_dates_in_words(json!(rest));
