@@ -2,7 +2,7 @@ use clap::CommandFactory as _;
 use comity_core::{RecordId, RecordKind};
 
 use super::CommandLine;
-use crate::demonstration::no_demonstration;
+use crate::node::demonstration::no_demonstration;
 use crate::short_ids::ShortIds;
 use crate::{Captured, Exit, Output};
 

@@ -10,19 +10,15 @@ mod approvals;
 mod audit;
 mod client_errors;
 mod command_line;
-mod console;
 mod context;
-mod demonstration;
 mod following;
 mod help;
 mod id_file;
 mod list;
 mod members;
-mod node_process;
-mod node_status;
+mod node;
 mod official;
 mod personal_data;
-mod quorum;
 pub mod records;
 mod refusal;
 mod selection;
@@ -41,8 +37,8 @@ pub use comity_offline::exit::Exit;
 pub use comity_offline::failure::Failure;
 pub use comity_offline::output::{Captured, Format, Output, in_shell};
 
-pub use crate::demonstration::{DemoOptions, Demonstrating, Demonstration};
-pub use crate::node_process::{NODE_PROCESS, stopped};
+pub use crate::node::demonstration::{DemoOptions, Demonstrating, Demonstration};
+pub use crate::node::node_process::{NODE_PROCESS, stopped};
 
 /// Every command with its arguments and options, as clap describes them.
 pub fn command_line() -> clap::Command {

@@ -271,7 +271,7 @@ async fn status(session: &mut Session<'_>) -> Result<(), Failure> {
         page.field("list time", when::local(view.list_time));
         page.field("rules version", view.rules_version.to_string());
         page.field("leader", view.leader.as_ref().map_or("none is known", |leader| leader.as_str()));
-        crate::quorum::add_lines(&mut page, view.quorum.as_ref());
+        crate::node::quorum::add_lines(&mut page, view.quorum.as_ref());
         page.finish()
     })?;
     if view.quorum.as_ref().is_some_and(|quorum| quorum.stalled) {

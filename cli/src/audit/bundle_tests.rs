@@ -8,7 +8,7 @@ use comity_core::signatures::checkpoint::{Checkpoint, SignedCheckpoint};
 use comity_core::testing::{AccessLogOf, Federation, instant, member};
 use serde_json::Value;
 
-use crate::demonstration::no_demonstration;
+use crate::node::demonstration::no_demonstration;
 use crate::{Captured, Exit, Output};
 
 /// A folder with a genesis and bundles.

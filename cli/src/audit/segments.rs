@@ -4,7 +4,7 @@ use comity_client::Node;
 use comity_client::answer::ArchivedSegment;
 use comity_offline::failure::Failure;
 
-use crate::node_status::{SegmentsView, segments_table};
+use crate::node::node_status::{SegmentsView, segments_table};
 use crate::refusal::CallContext;
 use crate::session::Session;
 

@@ -8,7 +8,7 @@ use comity_offline::output::{Captured, Output};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use crate::demonstration::no_demonstration;
+use crate::node::demonstration::no_demonstration;
 
 /// Runs `comity list`, with `~` for the folder.
 async fn list(home: &TempDir, options: &str) -> (Exit, Captured) {

@@ -15,7 +15,7 @@ use super::attempt::{NotPublished, once};
 use super::checked;
 use super::options::PublishOptions;
 use crate::following::{Ended, retry_or_fail, retry_or_refuse};
-use crate::node_process::stopped;
+use crate::node::node_process::stopped;
 use crate::refusal::CallContext;
 use crate::session::Session;
 

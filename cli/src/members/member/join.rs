@@ -18,7 +18,7 @@ pub(super) use self::federation::{Trust, confirmed_invitation};
 use self::files::{CONFIG_FILE, Folders};
 pub(crate) use self::options::JoinOptions;
 use crate::members::member::keys_folder;
-use crate::node_process;
+use crate::node::node_process;
 use crate::session::Session;
 
 pub(super) async fn run(options: JoinOptions, session: &mut Session<'_>) -> Result<(), Failure> {

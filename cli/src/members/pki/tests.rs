@@ -10,7 +10,7 @@ use serde_json::Value;
 use tempfile::TempDir;
 
 use super::{Revoked, Standing};
-use crate::demonstration::no_demonstration;
+use crate::node::demonstration::no_demonstration;
 use crate::{Exit, Output};
 
 /// A keys folder of France.

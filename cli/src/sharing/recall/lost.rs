@@ -8,7 +8,7 @@ use comity_core::sharing::holder::AfterRestore;
 use comity_offline::failure::Failure;
 use comity_offline::page::{Page, Style, one_line, table};
 
-use crate::node_status::warning_note;
+use crate::node::node_status::warning_note;
 use crate::records::view::title;
 use crate::refusal::CallContext;
 use crate::session::Session;

@@ -3,7 +3,7 @@ use std::path::Path;
 
 use serde_json::Value;
 
-use crate::demonstration::no_demonstration;
+use crate::node::demonstration::no_demonstration;
 use crate::{Exit, Output};
 
 /// Runs `comity pki` for France in this keys folder, without any context.

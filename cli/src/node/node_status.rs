@@ -317,7 +317,7 @@ fn details_page(style: &Style, view: &NodeStatus) -> String {
         page.field("commands", view.commands.to_string());
         page.fields("history", view.history.filter(|history| history.segments > 0).map(history_line));
         page.field("publications", format!("{}, of which {} agreed", view.publications, view.agreed_publications));
-        crate::quorum::add_lines(&mut page, view.quorum.as_ref());
+        crate::node::quorum::add_lines(&mut page, view.quorum.as_ref());
     }
     let healthy = match (view.access_log_healthy, view.lost.is_empty()) {
         (true, true) => "healthy",

@@ -8,7 +8,7 @@ use comity_console::{Console, ConsoleSettings, Link, Person, read_emblem};
 use comity_offline::failure::Failure;
 use serde::Serialize;
 
-use crate::node_process::stopped;
+use crate::node::node_process::stopped;
 use crate::session::Session;
 
 /// The program that opens a file in the user's default application.
