@@ -36,7 +36,7 @@ use comity_offline::failure::Failure;
 use self::filter::{Period, Person};
 use self::summary::By;
 use self::trust::TrustOptions;
-use crate::session::Session;
+use crate::connection::session::Session;
 
 /// The subcommands of `comity audit`.
 #[derive(Debug, Clone, Subcommand)]

@@ -11,16 +11,17 @@ use comity_offline::failure::Failure;
 use comity_offline::output::Output;
 
 use crate::approvals::{approve, tasks};
+use crate::connection::context;
+use crate::connection::session::{GlobalOptions, Session};
 use crate::list::{ballot, delisting, measure};
 use crate::members::{member, pki};
 use crate::node::demonstration::{DemoOptions, Demonstration};
 use crate::node::{console, node_status};
 use crate::official::{gaps, importing, matching};
 use crate::records::changes;
-use crate::session::{GlobalOptions, Session};
 use crate::sharing::{dossier, policy, recall, release};
 use crate::short_ids::ShortIds;
-use crate::{audit, context, help, list, personal_data, records, typed};
+use crate::{audit, help, list, personal_data, records, typed};
 
 const FIRST_STEPS: &str = "First steps:
   To try it, with four invented ministries on this machine:

@@ -8,10 +8,8 @@
 
 mod approvals;
 mod audit;
-mod client_errors;
 mod command_line;
-mod context;
-mod following;
+mod connection;
 mod help;
 mod id_file;
 mod list;
@@ -20,14 +18,11 @@ mod node;
 mod official;
 mod personal_data;
 pub mod records;
-mod refusal;
 mod selection;
-mod session;
 mod sharing;
 mod short_ids;
 mod typed;
 mod when;
-mod wire;
 
 use std::ffi::OsString;
 use std::process::ExitCode;

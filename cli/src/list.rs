@@ -37,8 +37,8 @@ use comity_offline::member_codes::joined;
 use comity_offline::page::Page;
 
 pub(crate) use self::entries::get as entry;
-use crate::refusal::CallContext;
-use crate::session::Session;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 use crate::when;
 
 /// The verbs of `comity list`.

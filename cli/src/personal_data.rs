@@ -8,7 +8,7 @@ mod search;
 use clap::Subcommand;
 use comity_offline::failure::Failure;
 
-use crate::session::Session;
+use crate::connection::session::Session;
 
 /// The verbs of `comity personal-data`.
 #[derive(Debug, Clone, Subcommand)]

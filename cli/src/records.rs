@@ -37,11 +37,11 @@ pub(crate) use view::title;
 use view::{RecordView, RecordsView};
 
 use crate::approvals::approve;
-use crate::refusal::CallContext;
-use crate::session::Session;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
+use crate::connection::wire;
 use crate::sharing::party_groups;
 use crate::when::Until;
-use crate::wire;
 
 /// The records to share, and with whom.
 #[derive(Debug, Clone, Args)]

@@ -11,8 +11,8 @@ use comity_offline::failure::Failure;
 use comity_offline::output::Output;
 use comity_offline::session::Session as OfflineSession;
 
-use crate::refusal::CallContext;
-use crate::session::{GlobalOptions, Session};
+use crate::connection::refusal::CallContext;
+use crate::connection::session::{GlobalOptions, Session};
 
 /// The fewest digits of an id's last part that are looked up.
 const DIGITS_MIN: usize = 4;

@@ -37,11 +37,11 @@ pub(crate) use self::batch_signing::{deferred_set, deferred_set_with_texts};
 use self::calls::{about, get, key_file, not_approved};
 pub(crate) use self::change::{note_returning, show_amendment};
 use self::list::{Filter, StatusFilter, WAITING_MAX};
-use crate::client_errors::Explained as _;
+use crate::connection::client_errors::Explained as _;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 use crate::list::tabled_page;
 use crate::records::links;
-use crate::refusal::CallContext;
-use crate::session::Session;
 use crate::typed;
 
 /// The verbs of `comity approve`.

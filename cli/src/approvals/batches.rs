@@ -9,8 +9,8 @@ use comity_core::approvals::action::BatchAction;
 use comity_offline::failure::Failure;
 use comity_offline::page::{Page, Style, one_line, table};
 
-use crate::refusal::CallContext;
-use crate::wire;
+use crate::connection::refusal::CallContext;
+use crate::connection::wire;
 
 /// From this many items on, a message is not repeated for each.
 const SAME_MESSAGE_MIN: usize = 3;

@@ -15,8 +15,8 @@ use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use serde::Serialize;
 
+use crate::connection::session::Session;
 use crate::selection::Limit;
-use crate::session::Session;
 use crate::when;
 
 /// The arguments of `comity tasks`.

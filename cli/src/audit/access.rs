@@ -10,8 +10,8 @@ use comity_offline::failure::Failure;
 use super::filter::Filter;
 use super::from_files::look_for_ends_in_files;
 use super::walk::{Reach, invalid, walk};
-use crate::refusal::CallContext;
-use crate::session::Session;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 use crate::when;
 
 /// The heading of the calls that have only their first leaf.

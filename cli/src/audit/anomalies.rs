@@ -14,7 +14,7 @@ use serde::Serialize;
 use super::access::each;
 use super::filter::{Filter, Period};
 use super::sections::Sections;
-use crate::session::Session;
+use crate::connection::session::Session;
 use crate::typed;
 use crate::when::{self, Last, When};
 

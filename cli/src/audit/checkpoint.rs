@@ -6,7 +6,7 @@ use comity_offline::failure::Failure;
 
 use super::remembered::Remembered;
 use super::trust::TrustOptions;
-use crate::session::Session;
+use crate::connection::session::Session;
 
 pub(crate) async fn run(session: &mut Session<'_>, out: Option<&Path>) -> Result<(), Failure> {
     let node = session.node().await?;

@@ -23,8 +23,8 @@ use super::trust::{TrustOptions, not_continued, unproven};
 use super::unsearched::note_restored;
 use super::verdict::{AccessView, BundleView};
 use super::verify::progress;
-use crate::refusal::CallContext;
-use crate::session::Session;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 use crate::when::{Last, When};
 
 /// The largest bundle that is written, in bytes.

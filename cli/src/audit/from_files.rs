@@ -12,8 +12,8 @@ use super::filter::Filter;
 use super::segments;
 use super::trust::{TrustOptions, unproven};
 use super::unsearched::{note_loss, note_restored};
-use crate::refusal::CallContext;
-use crate::session::Session;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 
 /// Passes the matching accesses in the filter's files to `take`, in order, until it breaks.
 pub(super) async fn walk_files<T>(session: &mut Session<'_>, filter: &Filter, mut take: T) -> Result<(), Failure>

@@ -9,7 +9,7 @@ use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use comity_system::file::read_bounded;
 
-use crate::refusal::CallContext;
+use crate::connection::refusal::CallContext;
 
 /// The largest checkpoint that is read, in bytes.
 pub(crate) const NOTE_MAX_BYTES: u64 = 64 * 1024;

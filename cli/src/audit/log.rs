@@ -15,9 +15,10 @@ use super::filter::Filter;
 use super::parts;
 use super::unsearched::{note_archived, note_loss};
 use super::walk::{Reach, walk};
-use crate::refusal::CallContext;
-use crate::session::Session;
-use crate::{when, wire};
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
+use crate::connection::wire;
+use crate::when;
 
 /// The default number of records shown.
 const LIMIT: u32 = 100;

@@ -13,7 +13,7 @@ use super::heads::read_note;
 use super::remembered::Remembered;
 use super::trust::{EXPORT_AGAIN, TrustOptions, named_older, not_continued, unproven};
 use super::verdict::BundleView;
-use crate::session::Session;
+use crate::connection::session::Session;
 
 pub(crate) fn run(
     session: &mut Session<'_>,

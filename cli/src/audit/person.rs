@@ -11,7 +11,7 @@ use serde::Serialize;
 use super::access::{Access, Seen, Tally, cells, each};
 use super::filter::{Filter, Period, Person};
 use super::sections::Sections;
-use crate::session::Session;
+use crate::connection::session::Session;
 
 pub(super) async fn run(session: &mut Session<'_>, person: Person, time: Period) -> Result<(), Failure> {
     let node = session.node().await?;

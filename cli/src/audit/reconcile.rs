@@ -13,7 +13,7 @@ use comity_offline::page::{Page, Style, table};
 use serde::Serialize;
 
 use super::trust::{EXPORT_AGAIN, TrustOptions, unproven};
-use crate::session::Session;
+use crate::connection::session::Session;
 use crate::when;
 
 /// The most items of one list that a table shows; `-o json` has all.

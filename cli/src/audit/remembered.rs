@@ -17,7 +17,7 @@ use comity_offline::failure::Failure;
 use comity_system::file::{read_bounded, write_whole};
 
 use super::heads::NOTE_MAX_BYTES;
-use crate::session::Session;
+use crate::connection::session::Session;
 
 /// The newest checkpoint that was verified on this machine. It is kept per federation and member, so that all auditors'
 /// contexts share it.

@@ -19,10 +19,10 @@ use super::remembered::Remembered;
 use super::sections::Sections;
 use super::summary::Bars;
 use super::{anomalies, from_files, verify};
-use crate::refusal::CallContext;
-use crate::session::Session;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
+use crate::connection::wire;
 use crate::when::{self, Last, When, Whole};
-use crate::wire;
 
 /// The most rows of a list. JSON has all.
 const SHOWN: usize = 100;

@@ -4,9 +4,9 @@ use comity_client::Node;
 use comity_client::answer::ArchivedSegment;
 use comity_offline::failure::Failure;
 
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 use crate::node::node_status::{SegmentsView, segments_table};
-use crate::refusal::CallContext;
-use crate::session::Session;
 
 pub(crate) async fn run(session: &mut Session<'_>) -> Result<(), Failure> {
     let segments = all(&session.node().await?).await?;

@@ -19,9 +19,9 @@ use serde::Serialize;
 use super::access::{Access, each};
 use super::filter::{Filter, Period};
 use super::sections::Sections;
-use crate::session::Session;
+use crate::connection::session::Session;
+use crate::connection::wire;
 use crate::when::{Last, When};
-use crate::wire;
 
 /// The most keys that are counted, and the most records per key. The output says if there were more.
 const KEYS_MAX: usize = 10_000;

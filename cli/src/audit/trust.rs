@@ -21,9 +21,9 @@ use comity_system::roster_files::read_genesis;
 
 use super::heads::{fetch, read_note};
 use super::remembered::Remembered;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 use crate::list::{proven, proven_file};
-use crate::refusal::CallContext;
-use crate::session::Session;
 
 /// What to do about a bundle that too few cosigned.
 pub(crate) const EXPORT_AGAIN: &str = "comity audit export again, when its peers have cosigned; or --accept-uncosigned";

@@ -1,6 +1,6 @@
 //! Tells the user what an answer from the access log can lack.
 
-use crate::session::Session;
+use crate::connection::session::Session;
 
 /// Tells the user that archives which were moved away are not searched.
 pub(super) fn note_archived(session: &mut Session<'_>, archived: u64) {

@@ -11,8 +11,8 @@ use comity_core::counted;
 use comity_offline::page::Page;
 use serde::{Serialize, Serializer};
 
+use crate::connection::wire;
 use crate::when;
-use crate::wire;
 
 /// A verified bundle.
 #[derive(Debug, Clone, Serialize)]

@@ -17,8 +17,8 @@ use super::remembered::Remembered;
 use super::segments;
 use super::trust::TrustOptions;
 use super::verdict::{LossView, losses};
-use crate::refusal::CallContext;
-use crate::session::Session;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 
 pub(crate) async fn run(
     session: &mut Session<'_>,

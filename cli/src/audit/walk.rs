@@ -12,9 +12,9 @@ use super::cursor_file::CursorFile;
 use super::filter::Filter;
 use super::from_files::walk_files;
 use super::unsearched::{note_archived, note_loss};
-use crate::following::{self, ConnectionState, Ended, retry_or_fail, retry_or_refuse};
-use crate::refusal::CallContext;
-use crate::session::Session;
+use crate::connection::following::{self, ConnectionState, Ended, retry_or_fail, retry_or_refuse};
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 
 /// How long to try reconnecting, unless the log is followed.
 const RECONNECT_TIMEOUT: Duration = Duration::from_secs(30);

@@ -14,9 +14,10 @@ use serde::Serialize;
 use super::access::{Access, Seen, Tally, UNFINISHED, cells, each};
 use super::filter::{Filter, Period};
 use super::sections::Sections;
-use crate::refusal::CallContext;
-use crate::session::Session;
-use crate::{typed, wire};
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
+use crate::connection::wire;
+use crate::typed;
 
 /// A note that is added to every result.
 const NOT_SHOWN: &str =

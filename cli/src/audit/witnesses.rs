@@ -6,8 +6,8 @@ use comity_offline::failure::Failure;
 use comity_offline::page::{Page, Style, table};
 use serde::Serialize;
 
-use crate::refusal::CallContext;
-use crate::session::Session;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 use crate::when::span;
 
 pub(crate) async fn run(session: &mut Session<'_>) -> Result<(), Failure> {

@@ -6,8 +6,8 @@ use comity_offline::failure::Failure;
 use comity_offline::page::table;
 use serde::Serialize;
 
-use crate::refusal::CallContext;
-use crate::session::Session;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 
 /// The most entries that a row of the table names.
 const NAMED_MAX: usize = 2;

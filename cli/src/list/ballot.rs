@@ -19,11 +19,12 @@ use comity_offline::failure::Failure;
 
 use self::chosen::{ManyBallots, Named};
 use crate::approvals::approve;
-use crate::client_errors::{Explain as _, Explained as _};
+use crate::connection::client_errors::{Explain as _, Explained as _};
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
+use crate::connection::wire;
 use crate::list::consequences;
-use crate::refusal::CallContext;
-use crate::session::Session;
-use crate::{typed, wire};
+use crate::typed;
 
 /// The verbs of `comity ballot`.
 #[derive(Debug, Clone, Subcommand)]

@@ -9,7 +9,7 @@ use comity_publish::{INDEX, INDEX_MAX_BYTES, Index};
 use comity_system::file::read_bounded;
 use serde_json::json;
 
-use crate::session::Session;
+use crate::connection::session::Session;
 
 #[derive(Debug, Clone, Args)]
 pub(crate) struct CatalogOptions {

@@ -12,7 +12,7 @@ use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 
 use crate::approvals::batches::{ensure_fits, set_refused};
-use crate::session::Session;
+use crate::connection::session::Session;
 use crate::{id_file, typed};
 
 /// The command's filters are in the group `which`, too.

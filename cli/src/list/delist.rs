@@ -11,8 +11,8 @@ use comity_offline::page::one_line;
 use super::chosen::ChosenEntries;
 use crate::approvals::approve;
 use crate::approvals::batches::set_refused;
+use crate::connection::session::Session;
 use crate::list::motions;
-use crate::session::Session;
 
 #[derive(Debug, Clone, Args)]
 #[command(group(ArgGroup::new("which").required(true)))]

@@ -14,10 +14,10 @@ use jiff::civil::Date;
 use serde::Serialize;
 
 use crate::approvals::approve;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 use crate::records::warn_if_hidden_from;
-use crate::refusal::CallContext;
 use crate::selection::Selection;
-use crate::session::Session;
 
 /// The verbs of `comity delisting`.
 #[derive(Debug, Clone, Subcommand)]

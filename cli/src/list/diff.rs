@@ -22,10 +22,10 @@ use comity_offline::page::{Page, Style};
 use comity_system::roster_files::read_genesis;
 use serde::Serialize;
 
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 use crate::list::measure::lines::in_one_line;
 use crate::list::publication::leaves;
-use crate::refusal::CallContext;
-use crate::session::Session;
 
 pub(super) async fn run(
     session: &mut Session<'_>,

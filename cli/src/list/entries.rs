@@ -11,10 +11,10 @@ use comity_offline::member_codes::{in_cell, joined};
 use comity_offline::page::{Page, Style, table};
 use serde::Serialize;
 
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 use crate::list::measure::lines::measure_lines;
 use crate::records::{documents, links};
-use crate::refusal::CallContext;
-use crate::session::Session;
 use crate::when;
 
 /// For a status or a ground of a newer node.

@@ -4,10 +4,10 @@ use clap::Args;
 use comity_core::list::{EntryId, EntryTexts, Motion};
 use comity_offline::failure::Failure;
 
+use crate::connection::session::Session;
 use crate::list::history::LEAVES_MAX;
 use crate::list::motions;
 use crate::list::publication::leaves;
-use crate::session::Session;
 
 #[derive(Debug, Clone, Args)]
 pub(crate) struct EraseTextsOptions {

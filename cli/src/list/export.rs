@@ -7,9 +7,9 @@ use comity_client::list_export::{ExportStream, NoList, exported_list};
 use comity_offline::failure::Failure;
 use comity_system::list_file::{LIST_MAX_BYTES, ListWriter};
 
-use crate::following::{Ended, retry_or_fail, retry_or_refuse};
-use crate::refusal::CallContext;
-use crate::session::Session;
+use crate::connection::following::{Ended, retry_or_fail, retry_or_refuse};
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 
 pub(crate) async fn run(
     session: &mut Session<'_>,

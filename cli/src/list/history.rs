@@ -8,9 +8,10 @@ use comity_offline::page::{Page, Style};
 use serde::Serialize;
 use serde_json::{Value, json};
 
+use crate::connection::session::Session;
+use crate::connection::wire;
 use crate::list::publication::{authority, in_words, leaves, parties};
-use crate::session::Session;
-use crate::{when, wire};
+use crate::when;
 
 /// The most publications about one entry that are shown.
 pub(super) const LEAVES_MAX: u64 = 10_000;

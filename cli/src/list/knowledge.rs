@@ -11,8 +11,8 @@ use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use serde::Serialize;
 
-use crate::refusal::CallContext;
-use crate::session::Session;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 
 #[derive(Debug, Clone, Args)]
 pub(crate) struct StartingPointOptions {

@@ -14,9 +14,9 @@ use comity_offline::page::table;
 use serde::Serialize;
 
 use crate::approvals::approve;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 use crate::list::entry;
-use crate::refusal::CallContext;
-use crate::session::Session;
 use crate::typed;
 
 /// The verbs of `comity measure`.

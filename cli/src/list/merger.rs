@@ -6,9 +6,9 @@ use comity_core::list::Motion;
 use comity_offline::failure::Failure;
 use comity_offline::output::Format;
 
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 use crate::records::documents;
-use crate::refusal::CallContext;
-use crate::session::Session;
 
 /// It shows nothing for any other motion, and if a text is missing.
 pub(crate) async fn show_entries(

@@ -5,8 +5,8 @@ use comity_core::list::{Motion, Statement};
 use comity_offline::failure::Failure;
 
 use crate::approvals::approve;
-use crate::refusal::CallContext;
-use crate::session::Session;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 
 /// Requests approval for tabling a motion.
 pub(crate) async fn table(

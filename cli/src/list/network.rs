@@ -20,7 +20,7 @@ use comity_system::roster_files::read_genesis;
 
 use self::walk::Walk;
 use super::export;
-use crate::session::Session;
+use crate::connection::session::Session;
 
 #[derive(Debug, Clone, Args)]
 pub(crate) struct NetworkOptions {

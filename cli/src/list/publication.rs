@@ -6,9 +6,9 @@ use comity_core::MemberId;
 use comity_core::list::{Authority, EntryId, PublishedEvent, PublishedProcedure};
 use comity_offline::failure::Failure;
 
-use crate::client_errors::Explained as _;
-use crate::refusal::CallContext;
-use crate::wire;
+use crate::connection::client_errors::Explained as _;
+use crate::connection::refusal::CallContext;
+use crate::connection::wire;
 
 /// Up to `limit` leaves of the public log in order, all of them or those about one entry.
 pub(super) async fn leaves(node: &Node, entry: Option<&EntryId>, limit: u64) -> Result<Vec<Publication>, Failure> {

@@ -16,7 +16,7 @@ use comity_system::roster_files::read_genesis;
 
 use self::attempt::once;
 pub(crate) use self::options::PublishOptions;
-use crate::session::Session;
+use crate::connection::session::Session;
 
 pub(super) async fn run(session: &mut Session<'_>, options: PublishOptions) -> Result<(), Failure> {
     let options = PublishOptions { dir: stable_path(&options.dir), ..options };

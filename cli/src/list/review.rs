@@ -12,8 +12,8 @@ use comity_offline::page::one_line;
 use super::chosen::ChosenEntries;
 use crate::approvals::approve;
 use crate::approvals::batches::set_refused;
-use crate::refusal::CallContext;
-use crate::session::Session;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 
 #[derive(Debug, Clone, Args)]
 #[command(group(ArgGroup::new("which").required(true)))]

@@ -14,7 +14,7 @@ use tokio::net::TcpListener;
 use tower_http::services::ServeDir;
 
 use super::publish::stable_path;
-use crate::session::Session;
+use crate::connection::session::Session;
 
 /// The site loads nothing from other hosts, has no inline scripts, and submits no forms.
 const HEADERS: [(HeaderName, &str); 7] = [

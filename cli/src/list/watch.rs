@@ -7,11 +7,11 @@ use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use comity_offline::page::clean;
 
-use crate::client_errors::Explained as _;
-use crate::following::{self, ConnectionState, Ended, retry_or_fail, retry_or_refuse};
+use crate::connection::client_errors::Explained as _;
+use crate::connection::following::{self, ConnectionState, Ended, retry_or_fail, retry_or_refuse};
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 use crate::list::publication::in_words;
-use crate::refusal::CallContext;
-use crate::session::Session;
 use crate::when;
 
 /// The options of `comity list watch`.

@@ -24,8 +24,8 @@ use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use comity_system::roster_files::read_genesis;
 
+use crate::connection::session::Session;
 use crate::list::motions;
-use crate::session::Session;
 
 /// The verbs of `comity member`.
 #[derive(Debug, Clone, Subcommand)]

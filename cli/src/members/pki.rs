@@ -43,7 +43,7 @@ pub(crate) use self::passphrase::{PassphraseOptions, open_signing_key};
 pub(crate) use self::person_folder::{NodeAccess, address_for_people};
 pub(crate) use self::revoked::{Revoked, Standing};
 pub(crate) use self::roots::{read_roots, read_usable_row};
-use crate::session::Session;
+use crate::connection::session::Session;
 
 /// The verbs of `comity pki`.
 #[derive(Debug, Clone, Subcommand)]

@@ -8,8 +8,8 @@ use comity_console::{Console, ConsoleSettings, Link, Person, read_emblem};
 use comity_offline::failure::Failure;
 use serde::Serialize;
 
+use crate::connection::session::Session;
 use crate::node::node_process::stopped;
-use crate::session::Session;
 
 /// The program that opens a file in the user's default application.
 const OPENER: &str = if cfg!(target_os = "macos") {

@@ -15,8 +15,8 @@ use comity_offline::output::Format;
 use comity_offline::page::{Page, Style, table};
 use serde::Serialize;
 
-use crate::refusal::CallContext;
-use crate::session::Session;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 use crate::when::{When, span};
 
 /// The verbs of `comity node`.

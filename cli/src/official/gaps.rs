@@ -14,9 +14,9 @@ use comity_core::subjects::subject::SourceRecord;
 use comity_offline::failure::Failure;
 
 use self::options::{DismissOptions, DraftOptions, FilterOptions, JudgeOptions};
+use crate::connection::session::Session;
 use crate::records::marking::MarkingOptions;
 use crate::selection::Selection;
-use crate::session::Session;
 
 /// The arguments of `comity gaps`.
 #[derive(Debug, Clone, Args)]

@@ -16,8 +16,8 @@ use comity_import::Format;
 use comity_offline::failure::Failure;
 
 use self::storing::ListOptions;
+use crate::connection::session::Session;
 use crate::selection::Limit;
-use crate::session::Session;
 
 /// The verbs of `comity import`: one for each format, and those about imported lists.
 #[derive(Debug, Clone)]

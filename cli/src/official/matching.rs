@@ -20,10 +20,11 @@ pub(crate) use self::candidates::undecided;
 use self::candidates::{CandidateOptions, candidates, decided, refused};
 use self::different::{mixed_in_words, mixed_texts};
 use self::transfer::ImportOptions;
-use crate::refusal::CallContext;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
+use crate::connection::wire;
 use crate::selection::Limit;
-use crate::session::Session;
-use crate::{when, wire};
+use crate::when;
 
 /// The verbs of `comity match`.
 #[derive(Debug, Clone, Subcommand)]

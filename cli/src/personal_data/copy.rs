@@ -9,8 +9,8 @@ use comity_core::{RecordId, counted};
 use comity_offline::failure::Failure;
 use serde_json::json;
 
-use crate::refusal::CallContext;
-use crate::session::Session;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 
 #[derive(Debug, Clone, Args)]
 pub(crate) struct CopyOptions {

@@ -14,10 +14,10 @@ use comity_offline::failure::Failure;
 use comity_offline::page::{Page, Style, one_line};
 
 use crate::approvals::approve;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 use crate::personal_data::remains;
 use crate::records::asked;
-use crate::refusal::CallContext;
-use crate::session::Session;
 use crate::typed;
 
 #[derive(Debug, Clone, Args)]

@@ -10,8 +10,8 @@ use comity_core::personal_data::holdings::Searched;
 use comity_offline::failure::Failure;
 use comity_offline::page::{Page, Style, one_line};
 
-use crate::client_errors::Explained as _;
-use crate::session::Session;
+use crate::connection::client_errors::Explained as _;
+use crate::connection::session::Session;
 
 const NOT_SEARCHED: &str = "what is above your clearance, annulments before 0.9.0 or lost with a store (they have no \
                             digests), logs, files and more: see docs/personal-data.md";

@@ -12,9 +12,9 @@ use comity_offline::failure::Failure;
 use comity_offline::output::json_line;
 use comity_offline::page::clean;
 
-use crate::following::{ConnectionState, Ended, Feed, follow, retry_or_fail, retry_or_refuse, save_cursor};
-use crate::refusal::CallContext;
-use crate::session::Session;
+use crate::connection::following::{ConnectionState, Ended, Feed, follow, retry_or_fail, retry_or_refuse, save_cursor};
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 
 /// Stands in the file while lines are printed. With the older cursor, a printed record might never be said to be gone.
 const UNFINISHED: &str = "unfinished";

@@ -11,7 +11,7 @@ use comity_offline::failure::Failure;
 
 use super::ensure_kind;
 use crate::approvals::batches::set_refused;
-use crate::session::Session;
+use crate::connection::session::Session;
 use crate::short_ids::{is_short_for, short_form};
 use crate::{id_file, typed};
 

@@ -20,7 +20,7 @@ mod selection;
 use clap::Subcommand;
 use comity_offline::failure::Failure;
 
-use crate::session::Session;
+use crate::connection::session::Session;
 
 #[derive(Debug, Clone, Subcommand)]
 pub(crate) enum DraftsCommand {

@@ -14,8 +14,8 @@ use comity_offline::output::in_shell;
 
 use super::{asked, ensure_kind, get, noun, print_draft, show_command};
 use crate::approvals::approve;
+use crate::connection::session::Session;
 use crate::records::draft_file::{self, Versioned};
-use crate::session::Session;
 
 const END_SHARES: &str = "to take the record from its partners and save this, repeat it with --end-shares";
 

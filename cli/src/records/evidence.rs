@@ -17,8 +17,8 @@ use self::own::own;
 use super::editing::{self, Replaced, Shares};
 use super::{ListOptions, ShareOptions, asked, ensure_kind, get, show_command, show_dry_run};
 use crate::approvals::approve;
+use crate::connection::session::Session;
 use crate::records::draft_file::{self, Versioned};
-use crate::session::Session;
 use crate::sharing::party_groups;
 use crate::when::When;
 

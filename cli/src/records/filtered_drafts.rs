@@ -5,8 +5,8 @@ use comity_client::answer::{Draft, Filtered, NeedsItsId};
 use comity_offline::failure::Failure;
 use comity_offline::page::one_line;
 
-use crate::refusal::CallContext;
-use crate::session::Session;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 
 /// `drafts` are all that fit the filter. The node remembers one that is left out if `is_at_stake` holds: the command
 /// would have changed or sent it.

@@ -7,8 +7,8 @@ use comity_offline::failure::Failure;
 
 use super::editing::{self, Replaced, Shares};
 use super::{ListOptions, ShareOptions, ensure_kind, show_dry_run};
+use crate::connection::session::Session;
 use crate::records::draft_file::{self, Versioned};
-use crate::session::Session;
 use crate::sharing::party_groups::read_document;
 
 const KIND: RecordKind = RecordKind::Incident;

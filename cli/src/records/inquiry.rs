@@ -15,10 +15,10 @@ use super::view::{RecordsView, title};
 use super::warn_if_overdue;
 use super::{ShareOptions, ensure_kind, show_dry_run};
 use crate::approvals::approve;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 use crate::records::draft_file::{self, Versioned};
-use crate::refusal::CallContext;
 use crate::selection::Selection;
-use crate::session::Session;
 use crate::sharing::party_groups::read_document;
 
 const KIND: RecordKind = RecordKind::Inquiry;

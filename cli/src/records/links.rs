@@ -11,8 +11,8 @@ pub(crate) use comity_offline::subject_page::{end, relation, tie};
 use serde::{Deserialize as _, Serialize};
 use serde_json::Value;
 
-use crate::refusal::CallContext;
-use crate::session::Session;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 
 /// Says below a page who the entries are that its texts link to. The texts themselves are shown as they are stored and signed.
 pub(crate) async fn show_ends(

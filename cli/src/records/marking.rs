@@ -8,7 +8,7 @@ use comity_core::members::party_group::PartyOrGroup;
 use comity_core::records::marking::{Caveat, Compartment, Handling, Marking};
 use comity_offline::failure::Failure;
 
-use crate::session::Session;
+use crate::connection::session::Session;
 use crate::sharing::party_groups::{expand, party_or_group};
 
 /// The marking of a draft. A record without a marking is refused.

@@ -8,7 +8,7 @@ use comity_offline::failure::Failure;
 
 use super::{ListOptions, asked};
 use crate::approvals::approve;
-use crate::session::Session;
+use crate::connection::session::Session;
 
 const KIND: RecordKind = RecordKind::Opinion;
 

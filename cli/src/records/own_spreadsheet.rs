@@ -13,8 +13,8 @@ use comity_offline::failure::Failure;
 use comity_offline::output::in_shell;
 pub(crate) use comity_offline::spreadsheets::{read_map, unreadable};
 
+use crate::connection::session::Session;
 use crate::records::marking::MarkingOptions;
-use crate::session::Session;
 
 const PROBLEMS_SHOWN_MAX: usize = 100;
 

@@ -7,9 +7,9 @@ use comity_offline::failure::Failure;
 use super::editing::{self, Replaced, Shares};
 use super::tabling::{self, TableOptions};
 use super::{ListOptions, ShareOptions, ensure_kind, show_dry_run};
+use crate::connection::session::Session;
 use crate::records::draft_file::Versioned;
 use crate::records::{draft_file, drafts};
-use crate::session::Session;
 use crate::sharing::party_groups;
 
 const KIND: RecordKind = RecordKind::Proposal;

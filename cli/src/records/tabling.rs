@@ -16,8 +16,8 @@ use super::chosen::{ChosenProposals, Named};
 use super::{asked, get};
 use crate::approvals::approve;
 use crate::approvals::batches::{ensure_fits, set_refused};
+use crate::connection::session::Session;
 use crate::records::filtered_drafts;
-use crate::session::Session;
 
 /// Which proposals are tabled.
 #[derive(Debug, Clone, Args)]

@@ -12,7 +12,7 @@ use comity_offline::page::{Style, table};
 use super::asked;
 use super::chosen::{ChosenProposals, proposals};
 use super::view::{RecordsView, title};
-use crate::session::Session;
+use crate::connection::session::Session;
 
 pub(super) async fn withdraw(session: &mut Session<'_>, chosen: ChosenProposals, yes: bool) -> Result<(), Failure> {
     if let Some(id) = chosen.only_one()? {

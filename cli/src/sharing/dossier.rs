@@ -15,8 +15,8 @@ use comity_core::sharing::dossier::Addressee;
 use comity_offline::failure::Failure;
 
 use crate::approvals::approve;
-use crate::refusal::CallContext;
-use crate::session::Session;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 use crate::typed;
 
 /// The verbs of `comity dossier`.

@@ -11,9 +11,9 @@ use comity_offline::failure::Failure;
 use comity_offline::member_codes::joined;
 use serde::de::DeserializeOwned;
 
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 use crate::records::draft_file::{DraftFileError, DraftText, Versioned};
-use crate::refusal::CallContext;
-use crate::session::Session;
 use crate::typed::{self, PartyList};
 
 pub(crate) const LIST_COMMAND: &str = "comity policy group list";

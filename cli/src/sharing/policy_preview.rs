@@ -8,7 +8,7 @@ use comity_core::{MemberId, RecordId, counted};
 use comity_offline::member_codes::joined;
 use comity_offline::page::Page;
 
-use crate::wire;
+use crate::connection::wire;
 
 /// Partners for which the same happens share a line, and those that lose something come first. Adds nothing if there are none.
 pub(crate) fn show(page: &mut Page, previews: &[PolicyPreview]) {

@@ -11,10 +11,10 @@ use comity_offline::page::{Page, Style, table};
 use serde::Serialize;
 
 use crate::approvals::approve;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 use crate::records::asked;
-use crate::refusal::CallContext;
 use crate::selection::{Limit, Selection};
-use crate::session::Session;
 use crate::when;
 
 /// The most recalls that are shown.

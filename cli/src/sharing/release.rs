@@ -13,10 +13,10 @@ use comity_offline::page::table;
 use serde::Serialize;
 
 use crate::approvals::approve;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 use crate::records::{asked, warn_if_hidden_from};
-use crate::refusal::CallContext;
 use crate::selection::Selection;
-use crate::session::Session;
 use crate::when::Until;
 use crate::{typed, when};
 

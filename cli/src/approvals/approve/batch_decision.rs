@@ -14,8 +14,8 @@ use indicatif::{ProgressBar, ProgressStyle};
 use super::batch_page::{BatchView, items_table};
 use super::calls::{about, not_approved};
 use super::{batch_signing, item_page, outcome, seen, strike, summary};
-use crate::client_errors::Explained as _;
-use crate::session::Session;
+use crate::connection::client_errors::Explained as _;
+use crate::connection::session::Session;
 
 /// How often the node is asked about a set that it is carrying out.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);

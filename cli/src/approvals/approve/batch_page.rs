@@ -13,9 +13,9 @@ use serde::Serialize;
 use super::calls::about;
 use super::{change, item_page, seen, status};
 use crate::approvals::batches::{id_in_cell, name_in_cell};
-use crate::client_errors::Explained as _;
+use crate::connection::client_errors::Explained as _;
+use crate::connection::session::Session;
 use crate::records::links;
-use crate::session::Session;
 
 const PAGE_ITEMS: usize = 20;
 

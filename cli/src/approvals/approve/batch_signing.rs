@@ -15,8 +15,8 @@ use comity_offline::page::one_line;
 use super::calls::{about, key_file};
 use super::{seen, status};
 use crate::approvals::batches::left_out_table;
-use crate::client_errors::Explained as _;
-use crate::session::Session;
+use crate::connection::client_errors::Explained as _;
+use crate::connection::session::Session;
 
 /// Reports what was left out of a set, and that the rest waits for approval. If the member requires personal
 /// signatures, signs each command after checking that it is a requested one.

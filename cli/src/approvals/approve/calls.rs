@@ -8,7 +8,7 @@ use comity_core::approvals::approval::ApprovalId;
 use comity_offline::failure::Failure;
 
 use super::outcome;
-use crate::refusal::CallContext;
+use crate::connection::refusal::CallContext;
 
 pub(super) async fn get(node: &Node, id: &ApprovalId) -> Result<Approval, Failure> {
     let asked = CallContext::about(format!("approval {id}"), "comity approve list --all");

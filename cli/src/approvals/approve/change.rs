@@ -12,7 +12,7 @@ use comity_offline::member_codes;
 use comity_offline::page::{Page, Style};
 use serde_json::{Value, json};
 
-use crate::session::Session;
+use crate::connection::session::Session;
 
 /// The fields of documents and measures that can hold dates.
 const DATES: [&str; 5] = ["birth_dates", "date", "from", "until", "ended"];

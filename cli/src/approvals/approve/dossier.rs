@@ -7,7 +7,7 @@ use comity_core::approvals::approval::Details;
 use comity_core::sharing::dossier::WhyOmitted;
 use comity_offline::page::{Page, one_line};
 
-use crate::session::Session;
+use crate::connection::session::Session;
 
 /// Nothing for another action.
 pub(super) fn show(page: &mut Page, details: &Details, omissions: &[OmittedRecord]) {

@@ -11,9 +11,9 @@ use comity_offline::page::{Page, one_line};
 use serde_json::json;
 
 use super::{change, outcome};
+use crate::connection::wire;
 use crate::list::consequences;
 use crate::records::documents;
-use crate::wire;
 
 pub(super) fn show(page: &mut Page, item: &BatchItem, of: usize, to_sign: Option<&ToSign>) {
     page.heading(&format!("=== Item {} of {of}: {}", item.number, one_line(&item.name)));

@@ -10,9 +10,10 @@ use jiff::tz::TimeZone;
 use serde::Serialize;
 
 use super::summary;
-use crate::refusal::CallContext;
-use crate::session::Session;
-use crate::{when, wire};
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
+use crate::connection::wire;
+use crate::when;
 
 /// The most pending approvals that are fetched. A node keeps fewer.
 pub(super) const WAITING_MAX: usize = 100_000;

@@ -15,8 +15,8 @@ use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 
 use super::shown_items::ShownItems;
+use crate::connection::session::Session;
 use crate::list::consequences;
-use crate::session::Session;
 
 /// The file for this approval and context; `None` if there is no state folder.
 fn file(session: &Session<'_>, id: &ApprovalId) -> Option<PathBuf> {

@@ -9,8 +9,8 @@ use comity_offline::page::{Page, clean};
 use serde::Serialize;
 
 use super::{outcome, summary};
+use crate::connection::session::Session;
 use crate::list::consequences;
-use crate::session::Session;
 use crate::when;
 
 /// The state, or that a pending approval has lapsed, and why.

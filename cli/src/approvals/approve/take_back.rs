@@ -7,8 +7,8 @@ use comity_core::counted;
 use comity_offline::failure::Failure;
 use comity_offline::page::Page;
 
+use crate::connection::refusal::CallContext;
 use crate::records::view::title;
-use crate::refusal::CallContext;
 
 /// An action with the titles of its first records.
 pub(super) struct Named {

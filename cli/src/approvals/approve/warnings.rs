@@ -7,7 +7,7 @@ use comity_core::approvals::approval::CautionCode;
 use comity_offline::output::Output;
 use comity_offline::page::one_line;
 
-use crate::session::Session;
+use crate::connection::session::Session;
 
 pub(crate) fn caution(session: &mut Session<'_>, cautions: &[Coded<CautionCode>]) {
     print(session.output, Warnings::of(Language::English, cautions));

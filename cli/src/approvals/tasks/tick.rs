@@ -8,8 +8,8 @@ use comity_offline::failure::Failure;
 use serde::Serialize;
 
 use super::read;
-use crate::refusal::CallContext;
-use crate::session::Session;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 use crate::typed;
 
 /// The most tasks of one call.

@@ -10,8 +10,8 @@ use comity_offline::output::Format;
 use comity_offline::page::Page;
 
 use crate::approvals::approve;
-use crate::refusal::CallContext;
-use crate::session::Session;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 
 /// It shows nothing for any other motion, and if a text is missing.
 pub(super) async fn show(session: &mut Session<'_>, node: &Node, tabled: &Tabled) -> Result<(), Failure> {

@@ -14,9 +14,10 @@ use comity_offline::page::table;
 use serde::Serialize;
 
 use super::names;
-use crate::refusal::CallContext;
-use crate::session::Session;
-use crate::{when, wire};
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
+use crate::connection::wire;
+use crate::when;
 
 /// The most ballots that are fetched.
 const FETCHED_MAX: usize = 100_000;

@@ -15,9 +15,9 @@ use comity_offline::page::{Style, table};
 use super::chosen::Chosen;
 use crate::approvals::approve;
 use crate::approvals::batches::{left_out_table, name_in_cell, set_refused};
-use crate::client_errors::{Explain as _, Explained as _};
-use crate::session::Session;
-use crate::wire;
+use crate::connection::client_errors::{Explain as _, Explained as _};
+use crate::connection::session::Session;
+use crate::connection::wire;
 
 /// The vote that is cast on each ballot.
 #[derive(Debug)]

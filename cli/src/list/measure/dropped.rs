@@ -9,8 +9,8 @@ use comity_core::official::gaps::{GapKind, Remedy};
 use comity_core::values::edtf::PartialDate;
 use comity_offline::failure::Failure;
 
-use crate::refusal::CallContext;
-use crate::session::Session;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 
 /// Each such entry, among `entries` if any are given, with the day of its removal. Doubtful ones are only named.
 pub(super) async fn entries(

@@ -11,7 +11,7 @@ use comity_offline::failure::Failure;
 
 use super::dropped;
 use crate::approvals::{approve, batches};
-use crate::session::Session;
+use crate::connection::session::Session;
 use crate::{id_file, typed};
 
 pub(super) async fn attach(

@@ -18,8 +18,8 @@ use serde::Serialize;
 
 use super::checked;
 use super::options::PublishOptions;
+use crate::connection::session::Session;
 use crate::list::export;
-use crate::session::Session;
 
 /// Why a list was not published.
 pub(super) enum NotPublished {

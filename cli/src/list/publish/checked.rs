@@ -9,7 +9,7 @@ use comity_system::file::{read_bounded, write_whole};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use crate::session::Session;
+use crate::connection::session::Session;
 
 /// Large, because a folder's cache grows with the list.
 const FILE_MAX_BYTES: u64 = 64 * 1024 * 1024;

@@ -14,10 +14,10 @@ use comity_publish::{FollowedFolder, FollowedList};
 use super::attempt::{NotPublished, once};
 use super::checked;
 use super::options::PublishOptions;
-use crate::following::{Ended, retry_or_fail, retry_or_refuse};
+use crate::connection::following::{Ended, retry_or_fail, retry_or_refuse};
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 use crate::node::node_process::stopped;
-use crate::refusal::CallContext;
-use crate::session::Session;
 
 /// How long to wait after a failure before trying again.
 const TRY_AGAIN_AFTER: Duration = Duration::from_secs(30);

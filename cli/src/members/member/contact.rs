@@ -7,9 +7,9 @@ use comity_core::list::{ChangeContact, Command};
 use comity_core::members::contact::Contact;
 use comity_offline::failure::Failure;
 
-use crate::client_errors::Explained as _;
+use crate::connection::client_errors::Explained as _;
+use crate::connection::session::Session;
 use crate::members::member::{keys, roster};
-use crate::session::Session;
 
 /// The options of `comity member contact`.
 #[derive(Debug, Clone, Args)]

@@ -5,7 +5,7 @@ use comity_import::text;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 
-use crate::session::Session;
+use crate::connection::session::Session;
 
 /// Nobody can make two genesis files whose names have so many digits in common.
 const DIGITS: usize = 32;

@@ -13,7 +13,7 @@ use comity_offline::failure::Failure;
 use comity_offline::page::{Page, Style, table};
 use serde::Serialize;
 
-use crate::session::Session;
+use crate::connection::session::Session;
 
 /// The options of `comity member genesis`.
 #[derive(Debug, Clone, Args)]

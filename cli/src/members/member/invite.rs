@@ -12,9 +12,9 @@ use comity_offline::known_voters::{self, ComparedOption};
 use comity_offline::page::Page;
 use serde::Serialize;
 
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 use crate::members::member::federation_name;
-use crate::refusal::CallContext;
-use crate::session::Session;
 
 pub(super) async fn run(session: &mut Session<'_>, out: &Path, force: bool) -> Result<(), Failure> {
     if out.exists() && !force {

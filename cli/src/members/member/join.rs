@@ -17,9 +17,9 @@ use self::federation::Federation;
 pub(super) use self::federation::{Trust, confirmed_invitation};
 use self::files::{CONFIG_FILE, Folders};
 pub(crate) use self::options::JoinOptions;
+use crate::connection::session::Session;
 use crate::members::member::keys_folder;
 use crate::node::node_process;
-use crate::session::Session;
 
 pub(super) async fn run(options: JoinOptions, session: &mut Session<'_>) -> Result<(), Failure> {
     set_up(session, &options)?;

@@ -16,10 +16,10 @@ use comity_offline::failure::Failure;
 use serde::Serialize;
 
 use crate::approvals::approve;
-use crate::client_errors::Explained as _;
+use crate::connection::client_errors::Explained as _;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 use crate::members::member::decision_key;
-use crate::refusal::CallContext;
-use crate::session::Session;
 
 /// The options of `comity member rotate-keys`.
 #[derive(Debug, Clone, Args)]

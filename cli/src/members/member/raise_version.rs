@@ -7,9 +7,9 @@ use comity_core::{MemberId, counted};
 use comity_offline::failure::Failure;
 use jiff::Timestamp;
 
+use crate::connection::session::Session;
 use crate::list::motions;
 use crate::members::member::roster;
-use crate::session::Session;
 
 pub(super) async fn run(session: &mut Session<'_>, next: u32, statement: String) -> Result<(), Failure> {
     let node = session.node().await?;

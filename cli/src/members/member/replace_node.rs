@@ -22,11 +22,11 @@ use self::left_over::LeftOver;
 use self::new_node::{NewNode, NodeAuthority};
 pub(crate) use self::options::ReplaceNodeOptions;
 use self::signed::Signed;
+use crate::connection::session::Session;
 use crate::members::member::keys_folder::{self, REPLACEMENT_FOLDER};
 use crate::members::member::submit::COMMAND_FILE;
 use crate::members::member::{decision_key, join};
 use crate::members::pki::{self, MEMBER_FILE, NODE_KEY_FILE, RECOVERY_KEY_FILE};
-use crate::session::Session;
 
 pub(super) fn run(options: &ReplaceNodeOptions, session: &mut Session<'_>) -> Result<(), Failure> {
     let federation = options.federation.as_deref();

@@ -9,8 +9,8 @@ use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use comity_offline::page::{Page, Style, table};
 
-use crate::refusal::CallContext;
-use crate::session::Session;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 use crate::when;
 
 pub(super) async fn fetch(node: &Node) -> Result<Roster, Failure> {

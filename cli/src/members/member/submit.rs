@@ -10,8 +10,8 @@ use comity_offline::failure::Failure;
 use comity_system::file::read_bounded;
 use serde::Serialize;
 
-use crate::refusal::CallContext;
-use crate::session::Session;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 
 /// The file with the signed command, which `comity member replace-node` writes.
 pub(super) const COMMAND_FILE: &str = "replace-node.json";

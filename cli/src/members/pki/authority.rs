@@ -8,7 +8,7 @@ use comity_offline::failure::Failure;
 
 use super::folder::{DECISION_KEY_FILE, FolderOptions, MEMBER_FILE, NODE_KEY_FILE};
 use super::passphrase::PassphraseOptions;
-use crate::session::Session;
+use crate::connection::session::Session;
 
 /// Reads the authority in a member's folder, and asks for its passphrase if it has one.
 pub(crate) fn open_authority(

@@ -10,7 +10,7 @@ use serde::Serialize;
 
 use super::folder::{FolderOptions, RECOVERY_KEY_FILE, entries};
 use super::passphrase::{PassphraseOptions, new_passphrase};
-use crate::session::Session;
+use crate::connection::session::Session;
 
 #[derive(Debug, Clone, Args)]
 pub(crate) struct EncryptOptions {

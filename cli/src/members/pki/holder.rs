@@ -14,7 +14,7 @@ use super::folder::{CONTEXTS_FILE, FolderOptions, PEOPLE_FOLDER, in_folder, pers
 use super::overwrite::{Overwrite, check_overwrite};
 use super::passphrase::PassphraseOptions;
 use super::person_folder::NodeAccess;
-use crate::session::Session;
+use crate::connection::session::Session;
 
 #[derive(Debug, Clone, Args)]
 pub(crate) struct HolderOptions {

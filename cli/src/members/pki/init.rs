@@ -15,7 +15,7 @@ use super::founding::{Founding, default_trust_domain, found};
 use super::overwrite::{Overwrite, check_overwrite};
 use super::passphrase::PassphraseOptions;
 use super::roots::read_roots;
-use crate::session::Session;
+use crate::connection::session::Session;
 use crate::when;
 
 #[derive(Debug, Clone, Args)]

@@ -12,7 +12,7 @@ use rustls_pki_types::pem::PemObject as _;
 use serde::Serialize;
 use x509_parser::prelude::{FromDer as _, X509Certificate};
 
-use crate::session::Session;
+use crate::connection::session::Session;
 
 /// The most certificates that are read from one file.
 const MAX_CERTIFICATES: usize = 8;

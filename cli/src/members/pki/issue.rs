@@ -14,7 +14,7 @@ use super::holder::HolderOptions;
 use super::overwrite::{Overwrite, check_overwrite};
 use super::passphrase::new_text;
 use super::{browser, console_authority};
-use crate::session::Session;
+use crate::connection::session::Session;
 use crate::when;
 
 #[derive(Debug, Clone, Args)]

@@ -14,8 +14,8 @@ use comity_system::now;
 use serde::Deserialize;
 
 use super::folder::{FolderOptions, MEMBER_FILE};
-use crate::client_errors::Explained as _;
-use crate::session::Session;
+use crate::connection::client_errors::Explained as _;
+use crate::connection::session::Session;
 
 const DEFAULT_CONFIG: &str = "/etc/comity/node.toml";
 /// The administrator that the access log names if the authority itself calls.

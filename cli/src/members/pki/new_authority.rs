@@ -16,7 +16,7 @@ use serde::Serialize;
 
 use super::folder::{BROWSER_FOLDER, FolderOptions, MEMBER_FILE, in_folder};
 use super::passphrase::PassphraseOptions;
-use crate::session::Session;
+use crate::connection::session::Session;
 use crate::when;
 
 #[derive(Debug, Clone, Args)]

@@ -14,7 +14,7 @@ use super::certificates::authorities;
 use super::folder::FolderOptions;
 use super::local_node::LocalNode;
 use super::revocations::asked;
-use crate::session::Session;
+use crate::connection::session::Session;
 
 #[derive(Debug, Clone, Args)]
 pub(super) struct NodeOptions {

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use comity_offline::failure::Failure;
 
-use crate::session::Session;
+use crate::connection::session::Session;
 
 #[derive(Clone, Copy)]
 pub(super) struct Overwrite {

@@ -11,7 +11,7 @@ use serde::Serialize;
 
 use super::browser;
 use super::passphrase::new_text;
-use crate::session::Session;
+use crate::connection::session::Session;
 use crate::when;
 
 #[derive(Debug, Clone, Args)]

@@ -8,7 +8,7 @@ use comity_identity::key_file::{self, KeyFileError};
 use comity_identity::{Passphrase, SigningKeyFile, passphrase};
 use comity_offline::failure::Failure;
 
-use crate::session::Session;
+use crate::connection::session::Session;
 
 /// The shortest new passphrase. Whoever has a copy of the file can try passphrases without limit.
 const MIN_CHARS: usize = 12;

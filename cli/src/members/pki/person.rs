@@ -10,7 +10,7 @@ use comity_offline::failure::Failure;
 use comity_offline::page::Page;
 use serde::Serialize;
 
-use crate::session::Session;
+use crate::connection::session::Session;
 
 #[derive(Debug, Clone, Args)]
 pub(crate) struct PersonOptions {

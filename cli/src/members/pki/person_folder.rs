@@ -14,8 +14,8 @@ use comity_system::roster_files::read_row;
 
 use super::folder::{CONTEXTS_FILE, FolderOptions, GENESIS_FILE, MEMBER_FILE};
 use super::local_node::LocalNode;
-use crate::client_errors::Explained as _;
-use crate::session::Session;
+use crate::connection::client_errors::Explained as _;
+use crate::connection::session::Session;
 
 /// How a member's people reach their node.
 pub(crate) struct NodeAccess {

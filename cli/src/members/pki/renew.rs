@@ -26,7 +26,7 @@ use super::local_node::LocalNode;
 use super::node_lists::{NodeLists, NodeOptions};
 use super::passphrase::PassphraseOptions;
 use super::revoked::Revoked;
-use crate::session::Session;
+use crate::connection::session::Session;
 use crate::when;
 
 /// A new authority needs an approval and a new certificate for everybody, so the warning comes early.

@@ -11,7 +11,7 @@ use comity_offline::page::Page;
 use serde::Serialize;
 
 use super::founding::default_trust_domain;
-use crate::session::Session;
+use crate::connection::session::Session;
 
 /// How many digits of a key's fingerprint two people compare.
 pub(super) const COMPARED_DIGITS: usize = 16;

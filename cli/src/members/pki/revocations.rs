@@ -5,8 +5,8 @@ use comity_core::MemberId;
 use comity_offline::failure::Failure;
 use comity_offline::page::{Page, Style, table};
 
-use crate::refusal::CallContext;
-use crate::session::Session;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 use crate::when;
 
 pub(super) async fn run(session: &mut Session<'_>) -> Result<(), Failure> {

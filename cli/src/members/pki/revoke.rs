@@ -30,8 +30,8 @@ use super::local_node::LocalNode;
 use super::node_lists::{NodeLists, NodeOptions};
 use super::passphrase::PassphraseOptions;
 use super::submit_crl::submit;
-use crate::client_errors::Explained as _;
-use crate::session::Session;
+use crate::connection::client_errors::Explained as _;
+use crate::connection::session::Session;
 
 #[derive(Debug, Clone, Args)]
 pub(crate) struct RevokeOptions {

@@ -17,7 +17,7 @@ use super::holder::HolderOptions;
 use super::node_lists::NodeOptions;
 use super::request::{COMPARED_DIGITS, fingerprint};
 use super::revoked::{Revoked, Standing};
-use crate::session::Session;
+use crate::connection::session::Session;
 use crate::when;
 
 #[derive(Debug, Clone, Args)]

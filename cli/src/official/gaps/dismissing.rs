@@ -10,10 +10,11 @@ use comity_offline::page::table;
 use serde::Serialize;
 
 use super::options::{DismissOptions, JudgeOptions};
-use crate::refusal::CallContext;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
+use crate::connection::wire;
 use crate::selection::Selection;
-use crate::session::Session;
-use crate::{when, wire};
+use crate::when;
 
 /// The most gaps that a node dismisses at once.
 const GAPS_MAX: usize = 1_000;

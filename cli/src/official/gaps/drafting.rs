@@ -12,9 +12,9 @@ use comity_offline::failure::Failure;
 use super::drafts_view::DraftsView;
 use super::incomplete;
 use super::options::{DraftOptions, FilterOptions};
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 use crate::official::matching::undecided;
-use crate::refusal::CallContext;
-use crate::session::Session;
 
 /// Each call drafts up to 1,000 proposals and 1,000 measures.
 const CALLS_MAX: usize = 100;

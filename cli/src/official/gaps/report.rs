@@ -12,9 +12,9 @@ use serde::{Serialize, Serializer};
 
 use super::options::FilterOptions;
 use super::{advice, scope};
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 use crate::official::importing::lists;
-use crate::refusal::CallContext;
-use crate::session::Session;
 
 /// How many are shown without `--all`: about one screen.
 const GAPS_SHOWN: usize = 20;

@@ -15,12 +15,13 @@ use comity_offline::page::table;
 use comity_system::file::read_bounded;
 use serde::Serialize;
 
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
+use crate::connection::wire;
 use crate::official::matching;
 use crate::records::draft_file::{with_version_line, without_version_line};
-use crate::refusal::CallContext;
 use crate::selection::Limit;
-use crate::session::Session;
-use crate::{typed, when, wire};
+use crate::{typed, when};
 
 const EXAMPLE: &str = include_str!("scope.toml");
 /// Begins a comment in TOML.

@@ -12,9 +12,9 @@ use jiff::civil::Date;
 use serde::Serialize;
 
 use super::lists::snapshots;
-use crate::refusal::CallContext;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 use crate::selection::{LeftOut, Limit};
-use crate::session::Session;
 
 /// The options of `comity import diff`.
 #[derive(Debug, Clone, Args)]

@@ -15,8 +15,8 @@ use comity_offline::page::table;
 use serde::{Deserialize, Serialize};
 
 use super::storing::{self, ListOptions};
-use crate::client_errors::Explained as _;
-use crate::session::Session;
+use crate::connection::client_errors::Explained as _;
+use crate::connection::session::Session;
 
 /// The file in the folder that says how each list is imported.
 const LISTS_FILE: &str = "lists.txt";

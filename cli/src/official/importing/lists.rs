@@ -7,10 +7,11 @@ use comity_offline::failure::Failure;
 use comity_offline::page::table;
 use serde::Serialize;
 
-use crate::refusal::CallContext;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
+use crate::connection::wire;
 use crate::selection::Limit;
-use crate::session::Session;
-use crate::{when, wire};
+use crate::when;
 
 pub(super) async fn run(of: Option<Slug>, limit: Limit, session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;

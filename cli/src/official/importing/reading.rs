@@ -14,7 +14,7 @@ use indicatif::ProgressBar;
 use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
 
-use crate::session::Session;
+use crate::connection::session::Session;
 
 /// How many designations are parsed ahead of the consumer.
 const AHEAD: usize = 256;

@@ -5,8 +5,8 @@ use comity_core::counted;
 use comity_core::subjects::subject::Slug;
 use comity_offline::failure::Failure;
 
-use crate::refusal::CallContext;
-use crate::session::Session;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 
 pub(super) async fn update(
     list: &Slug,

@@ -10,10 +10,10 @@ use comity_offline::failure::Failure;
 use comity_offline::output::Format;
 use comity_offline::page::Page;
 
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 use crate::records;
 use crate::records::documents;
-use crate::refusal::CallContext;
-use crate::session::Session;
 
 pub(super) async fn run(record: &SourceRecord, session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;

@@ -20,9 +20,9 @@ use serde::Serialize;
 
 use super::reading::Reading;
 use super::show;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 use crate::records::marking::MarkingOptions;
-use crate::refusal::CallContext;
-use crate::session::Session;
 
 pub(super) const LONG_ABOUT: &str = "The list is stored on the node as a snapshot, completely or not at all. A list that is the same as the newest \
     snapshot changes nothing. With --record, one subject is shown and nothing is stored. If you add --tier, the subject is printed as a draft, \

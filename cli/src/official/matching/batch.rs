@@ -13,7 +13,7 @@ use serde::Serialize;
 
 use super::candidates::{CandidateOptions, candidates};
 use super::shown::{self, Confirmation};
-use crate::session::Session;
+use crate::connection::session::Session;
 
 const FILE_MAX_BYTES: u64 = 1024 * 1024;
 

@@ -5,7 +5,7 @@ use comity_client::answer::{Candidate, MatchDecision, NewMatchDecision};
 use comity_client::{CallError, Node, Undecided};
 use comity_offline::failure::Failure;
 
-use crate::refusal::CallContext;
+use crate::connection::refusal::CallContext;
 
 /// Which pairs of records are shown.
 #[derive(Debug, Clone, Args)]

@@ -11,7 +11,7 @@ use comity_offline::page::table;
 use serde::Serialize;
 
 use super::shown;
-use crate::session::Session;
+use crate::connection::session::Session;
 
 #[derive(Serialize)]
 struct PairsView {

@@ -9,9 +9,9 @@ use comity_core::subjects::subject::{SourceRecord, Subject};
 use comity_offline::failure::Failure;
 
 use super::candidates::{CandidateOptions, candidates, decided, refused};
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 use crate::records::documents::side_by_side;
-use crate::refusal::CallContext;
-use crate::session::Session;
 
 pub(super) async fn run(options: &CandidateOptions, session: &mut Session<'_>) -> Result<(), Failure> {
     if !session.output.can_ask() {

@@ -8,8 +8,8 @@ use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use comity_offline::output::Format;
 
-use crate::refusal::CallContext;
-use crate::session::Session;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 
 /// The reason for a set of decisions, and its confirmation.
 #[derive(Debug, Clone, Args)]

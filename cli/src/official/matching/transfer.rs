@@ -17,8 +17,8 @@ use serde_json::{Map, Value, json};
 
 use super::candidates::decided;
 use super::shown::{self, Confirmation};
-use crate::refusal::CallContext;
-use crate::session::Session;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 
 const FORMAT: &str = "comity-decisions-1";
 const FILE_MAX_BYTES: u64 = 32 * 1024 * 1024;

@@ -12,7 +12,7 @@ use comity_offline::failure::Failure;
 use super::new_link::NewLink;
 use super::report::{Change, Row, RowResult};
 use super::selection::{Selection, check_count};
-use crate::refusal::CallContext;
+use crate::connection::refusal::CallContext;
 
 /// A row for each of the `named` entries, or without any for each listed one, that fits the selection.
 pub(super) async fn rows(

@@ -19,8 +19,8 @@ use super::new_link::{NewLink, TypedLink};
 use super::report::Row;
 use super::saving::{self, SaveOptions};
 use super::selection::{Selection, Whose};
+use crate::connection::session::Session;
 use crate::records::marking::MarkingOptions;
-use crate::session::Session;
 
 /// A larger file has more characters than a statement can have.
 const FILE_MAX_BYTES: u64 = 1024 * 1024;

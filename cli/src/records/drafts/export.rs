@@ -18,7 +18,7 @@ use super::columns::{COLUMNS, DIGESTS, EXPORT, ID, MARKING_HEADING, VERSION};
 use super::digests::Digests;
 use super::fields::Fields;
 use super::selection::{self, Selection, Whose, refused};
-use crate::session::Session;
+use crate::connection::session::Session;
 
 #[derive(Debug, Clone, Args)]
 pub(crate) struct ExportOptions {

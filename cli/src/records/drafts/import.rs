@@ -14,8 +14,8 @@ use super::missing::MissingRows;
 use super::own_rows::{self, OwnRows};
 use super::saving::{self, SaveOptions};
 use super::selection::refused;
+use crate::connection::session::Session;
 use crate::records::own_spreadsheet::{self, MapOptions};
-use crate::session::Session;
 
 #[derive(Debug, Clone, Args)]
 pub(crate) struct ImportOptions {

@@ -8,7 +8,7 @@ use comity_core::subjects::subject::{Link, Slug, SourceRecord, Subject};
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 
-use crate::refusal::CallContext;
+use crate::connection::refusal::CallContext;
 use crate::typed;
 
 /// A relation, and the record at its other end, as they are typed. An entry is a record of the agreed list.

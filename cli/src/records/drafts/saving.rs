@@ -14,7 +14,7 @@ use serde::Serialize;
 use super::missing::{MissingDraft, MissingRows};
 use super::report::{self, Row, RowResult};
 use super::selection::refused;
-use crate::session::Session;
+use crate::connection::session::Session;
 
 #[derive(Debug, Clone, Copy, Args)]
 pub(super) struct SaveOptions {

@@ -11,9 +11,9 @@ use comity_core::records::proposal::Proposal;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 use crate::records::filtered_drafts;
-use crate::refusal::CallContext;
-use crate::session::Session;
 use crate::{id_file, typed};
 
 /// Whose drafts a filter takes.

@@ -11,8 +11,8 @@ use serde_json::json;
 
 use super::own::own;
 use crate::approvals::approve::warnings::is_condition;
+use crate::connection::session::Session;
 use crate::records::asked;
-use crate::session::Session;
 
 /// The options of `comity evidence conditions`.
 #[derive(Debug, Clone, Args)]

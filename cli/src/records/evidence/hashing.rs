@@ -8,7 +8,7 @@ use comity_core::values::canonical::Hex32;
 use comity_offline::failure::Failure;
 use sha2::{Digest as _, Sha256};
 
-use crate::session::Session;
+use crate::connection::session::Session;
 
 /// How much is read at one time, in bytes.
 const STEP_BYTES: usize = 1024 * 1024;

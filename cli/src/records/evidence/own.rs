@@ -5,8 +5,8 @@ use comity_core::records::document::{Document, Evidence};
 use comity_core::{RecordId, RecordKind};
 use comity_offline::failure::Failure;
 
+use crate::connection::session::Session;
 use crate::records::{ensure_kind, get};
-use crate::session::Session;
 
 /// Fetches one of this member's references. A partner's is refused.
 pub(super) async fn own(session: &mut Session<'_>, id: RecordId) -> Result<(Box<Evidence>, Record), Failure> {

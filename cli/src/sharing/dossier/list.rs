@@ -6,8 +6,8 @@ use comity_offline::failure::Failure;
 use comity_offline::page::{Page, one_line};
 use serde_json::json;
 
-use crate::refusal::CallContext;
-use crate::session::Session;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 use crate::when;
 
 pub(super) async fn run(session: &mut Session<'_>, entry: Option<&EntryId>) -> Result<(), Failure> {

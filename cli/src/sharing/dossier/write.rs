@@ -20,8 +20,8 @@ use comity_offline::page::one_line;
 use serde_json::json;
 
 use crate::approvals::approve::dossier::warn_of_omissions;
-use crate::refusal::CallContext;
-use crate::session::Session;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 
 pub(super) async fn run(
     session: &mut Session<'_>,

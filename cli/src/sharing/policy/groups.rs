@@ -11,10 +11,10 @@ use comity_offline::page::table;
 use serde::Serialize;
 
 use crate::approvals::approve;
-use crate::refusal::CallContext;
-use crate::session::Session;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
+use crate::connection::wire;
 use crate::sharing::party_groups::{LIST_COMMAND, note_left_out, unknown};
-use crate::wire;
 
 /// The verbs of `comity policy group`.
 #[derive(Debug, Clone, Subcommand)]

@@ -14,10 +14,10 @@ use comity_offline::page::{Page, table};
 use serde::Serialize;
 
 use crate::approvals::approve;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 use crate::records::draft_file;
 use crate::records::draft_file::Versioned;
-use crate::refusal::CallContext;
-use crate::session::Session;
 use crate::{records, when};
 
 /// An example of clearances.

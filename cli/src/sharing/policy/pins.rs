@@ -8,10 +8,10 @@ use comity_offline::failure::Failure;
 use comity_offline::page::{Page, table};
 
 use crate::approvals::approve;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 use crate::records::draft_file;
 use crate::records::draft_file::Versioned;
-use crate::refusal::CallContext;
-use crate::session::Session;
 use crate::{records, when};
 
 const EXAMPLE: &str = "\

@@ -12,9 +12,9 @@ use serde::Serialize;
 
 use super::file::{COMMENT, read_policy};
 use crate::approvals::approve;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 use crate::records::draft_file::{Versioned, name_of, without_version_line};
-use crate::refusal::CallContext;
-use crate::session::Session;
 use crate::sharing::{party_groups, policy_preview};
 
 /// The partner, if only one code is named.

@@ -11,9 +11,9 @@ use comity_offline::page::{Page, Style, clean, table};
 use serde_json::Value;
 
 use super::file::read_policy;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 use crate::records::show_command;
-use crate::refusal::CallContext;
-use crate::session::Session;
 use crate::sharing::party_groups;
 
 /// Examples of test cases.

@@ -8,10 +8,10 @@ use comity_core::sharing::holder::AfterRestore;
 use comity_offline::failure::Failure;
 use comity_offline::page::{Page, Style, one_line, table};
 
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 use crate::node::node_status::warning_note;
 use crate::records::view::title;
-use crate::refusal::CallContext;
-use crate::session::Session;
 use crate::when;
 
 /// How the records in one situation are listed.

@@ -9,11 +9,11 @@ use comity_offline::failure::Failure;
 use comity_offline::member_codes::banner_in_cell;
 use comity_offline::page::table;
 
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 use crate::records::holders::{MAY_BE_INCOMPLETE, state_in_words, view_in_words};
 use crate::records::view::title;
-use crate::refusal::CallContext;
 use crate::selection::Limit;
-use crate::session::Session;
 use crate::when;
 
 #[derive(Debug, Clone, Args)]

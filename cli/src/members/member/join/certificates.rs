@@ -13,8 +13,8 @@ use comity_system::now;
 
 use super::files::Folders;
 use super::options::JoinOptions;
+use crate::connection::session::Session;
 use crate::members::pki::{self, NodeAccess, Revoked, Standing, address_for_people, browser, console_authority};
-use crate::session::Session;
 
 /// The administrator among the first people.
 pub(super) const ADMIN_NAME: &str = "ops-1";

@@ -9,8 +9,8 @@ use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use comity_offline::known_voters::ComparedOption;
 
+use crate::connection::session::Session;
 use crate::members::member::{federation_name, invite};
-use crate::session::Session;
 
 pub(super) struct Federation {
     pub(super) genesis: Arc<Genesis>,

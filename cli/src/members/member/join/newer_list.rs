@@ -11,8 +11,8 @@ use serde::Serialize;
 
 use super::existing;
 use super::files::{CONFIG_FILE, LIST_FILE, not_written, write_list};
+use crate::connection::session::Session;
 use crate::members::member::invite::CommandsView;
-use crate::session::Session;
 
 /// Writes the invitation's list for a recipient's node, and no other file.
 pub(super) fn write(

@@ -9,9 +9,9 @@ use super::federation::Federation;
 use super::files::{CONFIG_FILE, Folders, GENESIS_FILE, LIST_FILE, write, write_list};
 use super::options::JoinOptions;
 use super::own_row::RosterStatus;
+use crate::connection::session::Session;
 use crate::members::member::keys_folder;
 use crate::members::pki::{DECISION_KEY_FILE, MEMBER_FILE, NODE_KEY_FILE};
-use crate::session::Session;
 
 /// Copies what the node needs from the folder of keys. It never replaces another node's keys.
 pub(super) fn copy_keys(folders: &Folders) -> Result<(), Failure> {

@@ -13,10 +13,10 @@ use comity_system::roster_files::read_row;
 
 use super::files::write;
 use super::options::JoinOptions;
+use crate::connection::session::Session;
 use crate::members::member::keys_folder;
 use crate::members::member::submit::COMMAND_FILE;
 use crate::members::pki::{self, Founding, MEMBER_FILE};
-use crate::session::Session;
 
 /// Reads the row in the folder of keys, or makes it and the keys. It is changed only if it fits the roster.
 pub(super) fn invited(

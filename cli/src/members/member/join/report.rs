@@ -12,10 +12,10 @@ use super::federation::Federation;
 use super::files::{CONFIG_FILE, CONTEXTS_FILE, Folders};
 use super::options::JoinOptions;
 use super::own_row::RosterStatus;
+use crate::connection::session::Session;
 use crate::members::member::invite::CommandsView;
 use crate::members::member::keys_folder::node_name;
 use crate::members::pki::{self, MEMBER_FILE};
-use crate::session::Session;
 
 #[derive(Debug, Clone, Serialize)]
 struct JoinView {

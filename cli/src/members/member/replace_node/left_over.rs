@@ -8,9 +8,9 @@ use comity_identity::{key_file, pki as authority};
 use comity_offline::failure::Failure;
 
 use super::options::ReplaceNodeOptions;
+use crate::connection::session::Session;
 use crate::members::member::{decision_key, keys_folder};
 use crate::members::pki;
-use crate::session::Session;
 
 #[derive(Default)]
 pub(super) struct LeftOver {

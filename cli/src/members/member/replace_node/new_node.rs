@@ -12,7 +12,7 @@ use comity_identity::decision_key::DecisionKey;
 use comity_identity::{Authority, SigningKeyFile, pki as authority};
 use comity_offline::failure::Failure;
 
-use crate::client_errors::Explained as _;
+use crate::connection::client_errors::Explained as _;
 use crate::members::member::keys_folder;
 use crate::members::pki::{DECISION_KEY_FILE, MEMBER_FILE, NODE_KEY_FILE};
 

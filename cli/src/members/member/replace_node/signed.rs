@@ -15,11 +15,11 @@ use comity_system::roster_files::read_row;
 use serde::Serialize;
 
 use super::options::ReplaceNodeOptions;
+use crate::connection::session::Session;
 use crate::members::member::keys_folder;
 use crate::members::member::submit::{COMMAND_FILE, FILE_MAX_BYTES};
 use crate::members::pki::DECISION_KEY_FILE;
 use crate::members::pki::MEMBER_FILE;
-use crate::session::Session;
 
 #[derive(Debug, Clone, Serialize)]
 pub(super) struct Signed {

@@ -5,8 +5,8 @@ use comity_offline::page::table;
 use serde::Serialize;
 
 use super::renewal::{Renewal, Status};
+use crate::connection::session::Session;
 use crate::members::pki::folder::FolderOptions;
-use crate::session::Session;
 use crate::when;
 
 pub(super) fn show(

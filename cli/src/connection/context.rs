@@ -14,9 +14,9 @@ use rustls_pki_types::CertificateDer;
 use rustls_pki_types::pem::PemObject as _;
 use serde::Serialize;
 
-use crate::client_errors::{Explain as _, Explained as _};
-use crate::refusal::CallContext;
-use crate::session::Session;
+use crate::connection::client_errors::{Explain as _, Explained as _};
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 use crate::when;
 
 /// The verbs of `comity context`.

@@ -9,8 +9,8 @@ use comity_offline::failure::Failure;
 use comity_offline::page::clean;
 use comity_system::file::write_whole;
 
-use crate::refusal::CallContext;
-use crate::session::Session;
+use crate::connection::refusal::CallContext;
+use crate::connection::session::Session;
 
 /// The first wait before connecting again.
 const BACKOFF_MIN: Duration = Duration::from_millis(200);

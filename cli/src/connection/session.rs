@@ -11,8 +11,8 @@ pub(crate) use comity_offline::session::GlobalOptions;
 use comity_offline::session::{Session as OfflineSession, TIMEOUT_DEFAULT_MS};
 use comity_system::known_lists::known_at_desk;
 
-use crate::client_errors::issue_command;
-use crate::client_errors::{Explain as _, Explained as _};
+use crate::connection::client_errors::issue_command;
+use crate::connection::client_errors::{Explain as _, Explained as _};
 use crate::when::span;
 
 /// The node's longest deadline for a call.

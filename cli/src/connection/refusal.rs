@@ -6,7 +6,7 @@ use comity_core::messages::reason::Reason;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 
-use crate::client_errors::Explain;
+use crate::connection::client_errors::Explain;
 
 /// The prefix of the paths of fields inside a user's document.
 const DOCUMENT: &str = "document.";

@@ -1,0 +1,8 @@
+//! How a command reaches its node, and what it makes of the node's answers and refusals.
+
+pub(crate) mod client_errors;
+pub(crate) mod context;
+pub(crate) mod following;
+pub(crate) mod refusal;
+pub(crate) mod session;
+pub(crate) mod wire;
