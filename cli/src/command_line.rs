@@ -13,6 +13,8 @@ use comity_offline::output::Output;
 use crate::approvals::{approve, tasks};
 use crate::connection::context;
 use crate::connection::session::{GlobalOptions, Session};
+use crate::input::short_ids::ShortIds;
+use crate::input::typed;
 use crate::list::{ballot, delisting, measure};
 use crate::members::{member, pki};
 use crate::node::demonstration::{DemoOptions, Demonstration};
@@ -20,8 +22,7 @@ use crate::node::{console, node_status};
 use crate::official::{gaps, importing, matching};
 use crate::records::changes;
 use crate::sharing::{dossier, policy, recall, release};
-use crate::short_ids::ShortIds;
-use crate::{audit, help, list, personal_data, records, typed};
+use crate::{audit, help, list, personal_data, records};
 
 const FIRST_STEPS: &str = "First steps:
   To try it, with four invented ministries on this machine:

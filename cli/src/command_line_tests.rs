@@ -2,8 +2,8 @@ use clap::CommandFactory as _;
 use comity_core::{RecordId, RecordKind};
 
 use super::CommandLine;
+use crate::input::short_ids::ShortIds;
 use crate::node::demonstration::no_demonstration;
-use crate::short_ids::ShortIds;
 use crate::{Captured, Exit, Output};
 
 async fn comity(args: &str) -> (Exit, Captured) {
@@ -15,7 +15,7 @@ async fn comity(args: &str) -> (Exit, Captured) {
 #[test]
 fn the_command_line_is_sound() {
     CommandLine::command().debug_assert();
-    crate::typed::command(CommandLine::command(), &ShortIds::default()).debug_assert();
+    crate::input::typed::command(CommandLine::command(), &ShortIds::default()).debug_assert();
 }
 
 /// Global options are looked up by name, so a command's own option with the same name would break parsing.

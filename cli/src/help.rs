@@ -42,7 +42,7 @@ mod tests {
 
     use super::*;
     use crate::command_line::CommandLine;
-    use crate::short_ids::ShortIds;
+    use crate::input::short_ids::ShortIds;
 
     fn help(line: &str) -> String {
         CommandLine::of(line.split(' ').map(Into::into), &ShortIds::default()).unwrap_err().to_string()

@@ -11,18 +11,14 @@ mod audit;
 mod command_line;
 mod connection;
 mod help;
-mod id_file;
+mod input;
 mod list;
 mod members;
 mod node;
 mod official;
 mod personal_data;
 pub mod records;
-mod selection;
 mod sharing;
-mod short_ids;
-mod typed;
-mod when;
 
 use std::ffi::OsString;
 use std::process::ExitCode;
@@ -57,7 +53,7 @@ where
     I::Item: Into<OsString> + Clone,
 {
     let args = audit::file_for_output(args.into_iter().map(Into::into).collect());
-    let short = short_ids::ShortIds::default();
+    let short = input::short_ids::ShortIds::default();
     let mut command_line = match command_line::CommandLine::of(args.clone(), &short) {
         Ok(command_line) => command_line,
         Err(error) => return output.command_line_error(&error),

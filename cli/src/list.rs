@@ -39,7 +39,7 @@ use comity_offline::page::Page;
 pub(crate) use self::entries::get as entry;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
-use crate::when;
+use crate::input::when;
 
 /// The verbs of `comity list`.
 #[derive(Debug, Clone, Subcommand)]

@@ -40,8 +40,8 @@ use crate::approvals::approve;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 use crate::connection::wire;
+use crate::input::when::Until;
 use crate::sharing::party_groups;
-use crate::when::Until;
 
 /// The records to share, and with whom.
 #[derive(Debug, Clone, Args)]

@@ -40,9 +40,9 @@ use self::list::{Filter, StatusFilter, WAITING_MAX};
 use crate::connection::client_errors::Explained as _;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
+use crate::input::typed;
 use crate::list::tabled_page;
 use crate::records::links;
-use crate::typed;
 
 /// The verbs of `comity approve`.
 #[derive(Debug, Clone, Subcommand)]

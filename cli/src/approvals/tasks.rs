@@ -16,8 +16,8 @@ use jiff::tz::TimeZone;
 use serde::Serialize;
 
 use crate::connection::session::Session;
-use crate::selection::Limit;
-use crate::when;
+use crate::input::selection::Limit;
+use crate::input::when;
 
 /// The arguments of `comity tasks`.
 #[derive(Debug, Clone, Args)]

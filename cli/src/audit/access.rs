@@ -12,7 +12,7 @@ use super::from_files::look_for_ends_in_files;
 use super::walk::{Reach, invalid, walk};
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
-use crate::when;
+use crate::input::when;
 
 /// The heading of the calls that have only their first leaf.
 pub(super) const UNFINISHED: &str = "Begun, with no recorded end: it may have taken effect";

@@ -15,8 +15,8 @@ use super::access::each;
 use super::filter::{Filter, Period};
 use super::sections::Sections;
 use crate::connection::session::Session;
-use crate::typed;
-use crate::when::{self, Last, When};
+use crate::input::typed;
+use crate::input::when::{self, Last, When};
 
 /// How many new keys are printed. JSON has more.
 const KEYS_SHOWN: usize = 20;

@@ -25,7 +25,7 @@ use super::verdict::{AccessView, BundleView};
 use super::verify::progress;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
-use crate::when::{Last, When};
+use crate::input::when::{Last, When};
 
 /// The largest bundle that is written, in bytes.
 const BUNDLE_MAX_BYTES: u64 = 1 << 40;

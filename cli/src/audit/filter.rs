@@ -18,9 +18,9 @@ use comity_import::text;
 use comity_offline::failure::Failure;
 
 use super::calls;
-use crate::short_ids::ShortIds;
-use crate::typed;
-use crate::when::{Last, When};
+use crate::input::short_ids::ShortIds;
+use crate::input::typed;
+use crate::input::when::{Last, When};
 
 /// Which accesses are shown. All of the filters must match.
 #[derive(Debug, Clone, Default, Args)]

@@ -18,7 +18,7 @@ use super::walk::{Reach, walk};
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 use crate::connection::wire;
-use crate::when;
+use crate::input::when;
 
 /// The default number of records shown.
 const LIMIT: u32 = 100;

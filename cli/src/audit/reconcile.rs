@@ -14,7 +14,7 @@ use serde::Serialize;
 
 use super::trust::{EXPORT_AGAIN, TrustOptions, unproven};
 use crate::connection::session::Session;
-use crate::when;
+use crate::input::when;
 
 /// The most items of one list that a table shows; `-o json` has all.
 const SHOWN_MAX: usize = 1_000;

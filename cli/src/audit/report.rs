@@ -22,7 +22,7 @@ use super::{anomalies, from_files, verify};
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 use crate::connection::wire;
-use crate::when::{self, Last, When, Whole};
+use crate::input::when::{self, Last, When, Whole};
 
 /// The most rows of a list. JSON has all.
 const SHOWN: usize = 100;

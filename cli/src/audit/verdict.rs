@@ -12,7 +12,7 @@ use comity_offline::page::Page;
 use serde::{Serialize, Serializer};
 
 use crate::connection::wire;
-use crate::when;
+use crate::input::when;
 
 /// A verified bundle.
 #[derive(Debug, Clone, Serialize)]

@@ -17,7 +17,7 @@ use super::sections::Sections;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 use crate::connection::wire;
-use crate::typed;
+use crate::input::typed;
 
 /// A note that is added to every result.
 const NOT_SHOWN: &str =

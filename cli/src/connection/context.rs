@@ -17,7 +17,7 @@ use serde::Serialize;
 use crate::connection::client_errors::{Explain as _, Explained as _};
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
-use crate::when;
+use crate::input::when;
 
 /// The verbs of `comity context`.
 #[derive(Debug, Clone, Subcommand)]

@@ -23,8 +23,8 @@ use crate::connection::client_errors::{Explain as _, Explained as _};
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 use crate::connection::wire;
+use crate::input::typed;
 use crate::list::consequences;
-use crate::typed;
 
 /// The verbs of `comity ballot`.
 #[derive(Debug, Clone, Subcommand)]

@@ -13,7 +13,7 @@ use comity_offline::failure::Failure;
 
 use crate::approvals::batches::{ensure_fits, set_refused};
 use crate::connection::session::Session;
-use crate::{id_file, typed};
+use crate::input::{id_file, typed};
 
 /// The command's filters are in the group `which`, too.
 #[derive(Debug, Clone, Args)]

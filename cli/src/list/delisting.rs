@@ -16,8 +16,8 @@ use serde::Serialize;
 use crate::approvals::approve;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
+use crate::input::selection::Selection;
 use crate::records::warn_if_hidden_from;
-use crate::selection::Selection;
 
 /// The verbs of `comity delisting`.
 #[derive(Debug, Clone, Subcommand)]

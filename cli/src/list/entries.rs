@@ -13,9 +13,9 @@ use serde::Serialize;
 
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
+use crate::input::when;
 use crate::list::measure::lines::measure_lines;
 use crate::records::{documents, links};
-use crate::when;
 
 /// For a status or a ground of a newer node.
 const UNKNOWN: &str = "unknown to this version";

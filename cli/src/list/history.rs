@@ -10,8 +10,8 @@ use serde_json::{Value, json};
 
 use crate::connection::session::Session;
 use crate::connection::wire;
+use crate::input::when;
 use crate::list::publication::{authority, in_words, leaves, parties};
-use crate::when;
 
 /// The most publications about one entry that are shown.
 pub(super) const LEAVES_MAX: u64 = 10_000;

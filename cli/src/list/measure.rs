@@ -16,8 +16,8 @@ use serde::Serialize;
 use crate::approvals::approve;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
+use crate::input::typed;
 use crate::list::entry;
-use crate::typed;
 
 /// The verbs of `comity measure`.
 #[derive(Debug, Clone, Subcommand)]

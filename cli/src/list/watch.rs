@@ -11,8 +11,8 @@ use crate::connection::client_errors::Explained as _;
 use crate::connection::following::{self, ConnectionState, Ended, retry_or_fail, retry_or_refuse};
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
+use crate::input::when;
 use crate::list::publication::in_words;
-use crate::when;
 
 /// The options of `comity list watch`.
 #[derive(Debug, Clone, Copy)]

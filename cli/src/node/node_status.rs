@@ -17,7 +17,7 @@ use serde::Serialize;
 
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
-use crate::when::{When, span};
+use crate::input::when::{When, span};
 
 /// The verbs of `comity node`.
 #[derive(Debug, Clone, Subcommand)]

@@ -3,7 +3,7 @@
 use comity_client::answer::Quorum;
 use comity_offline::page::Page;
 
-use crate::when;
+use crate::input::when;
 
 pub(crate) fn add_lines(page: &mut Page, quorum: Option<&Quorum>) {
     let Some(Quorum { nodes, reachable, needed_to_decide, needed_to_agree, last_agreed, stalled }) = quorum else {

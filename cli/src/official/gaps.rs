@@ -15,8 +15,8 @@ use comity_offline::failure::Failure;
 
 use self::options::{DismissOptions, DraftOptions, FilterOptions, JudgeOptions};
 use crate::connection::session::Session;
+use crate::input::selection::Selection;
 use crate::records::marking::MarkingOptions;
-use crate::selection::Selection;
 
 /// The arguments of `comity gaps`.
 #[derive(Debug, Clone, Args)]

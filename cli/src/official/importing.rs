@@ -17,7 +17,7 @@ use comity_offline::failure::Failure;
 
 use self::storing::ListOptions;
 use crate::connection::session::Session;
-use crate::selection::Limit;
+use crate::input::selection::Limit;
 
 /// The verbs of `comity import`: one for each format, and those about imported lists.
 #[derive(Debug, Clone)]

@@ -23,8 +23,8 @@ use self::transfer::ImportOptions;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 use crate::connection::wire;
-use crate::selection::Limit;
-use crate::when;
+use crate::input::selection::Limit;
+use crate::input::when;
 
 /// The verbs of `comity match`.
 #[derive(Debug, Clone, Subcommand)]

@@ -16,9 +16,9 @@ use comity_offline::page::{Page, Style, one_line};
 use crate::approvals::approve;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
+use crate::input::typed;
 use crate::personal_data::remains;
 use crate::records::asked;
-use crate::typed;
 
 #[derive(Debug, Clone, Args)]
 pub(crate) struct EraseOptions {

@@ -12,8 +12,8 @@ use comity_offline::failure::Failure;
 use super::ensure_kind;
 use crate::approvals::batches::set_refused;
 use crate::connection::session::Session;
-use crate::short_ids::{is_short_for, short_form};
-use crate::{id_file, typed};
+use crate::input::short_ids::{is_short_for, short_form};
+use crate::input::{id_file, typed};
 
 const KIND: RecordKind = RecordKind::Proposal;
 /// The most proposals that are fetched.

@@ -12,7 +12,7 @@ use comity_offline::subject_page::whole_subject;
 pub(crate) use comity_offline::subject_page::{side_by_side, subject};
 use serde_json::Value;
 
-use crate::when;
+use crate::input::when;
 
 /// A whole document of this member.
 pub(crate) fn document(page: &mut Page, document: &Document) {

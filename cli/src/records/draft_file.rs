@@ -24,7 +24,7 @@ use serde_saphyr::{Error as YamlError, Options};
 
 pub use self::versioned::Versioned;
 pub(crate) use self::versioned::{with_version_line, without_version_line};
-use crate::typed::{self, LongList};
+use crate::input::typed::{self, LongList};
 
 /// The largest file that is read at all.
 pub const FILE_MAX_BYTES: u64 = 16 * 1024 * 1024;

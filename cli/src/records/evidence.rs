@@ -18,9 +18,9 @@ use super::editing::{self, Replaced, Shares};
 use super::{ListOptions, ShareOptions, asked, ensure_kind, get, show_command, show_dry_run};
 use crate::approvals::approve;
 use crate::connection::session::Session;
+use crate::input::when::When;
 use crate::records::draft_file::{self, Versioned};
 use crate::sharing::party_groups;
-use crate::when::When;
 
 const KIND: RecordKind = RecordKind::Evidence;
 

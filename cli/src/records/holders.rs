@@ -3,7 +3,7 @@
 use comity_client::answer::{AccessLevel, Holder, Record};
 use comity_core::sharing::holder::HolderState;
 
-use crate::when;
+use crate::input::when;
 
 pub(crate) const MAY_BE_INCOMPLETE: &str =
     "this may be incomplete, because this node's store has lost what was sent after its backup: see comity recall lost";

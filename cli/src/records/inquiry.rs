@@ -17,8 +17,8 @@ use super::{ShareOptions, ensure_kind, show_dry_run};
 use crate::approvals::approve;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
+use crate::input::selection::Selection;
 use crate::records::draft_file::{self, Versioned};
-use crate::selection::Selection;
 use crate::sharing::party_groups::read_document;
 
 const KIND: RecordKind = RecordKind::Inquiry;

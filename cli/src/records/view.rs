@@ -8,8 +8,8 @@ use comity_offline::page::{Page, Style, clean};
 use serde::Serialize;
 
 use super::holders;
+use crate::input::when;
 use crate::records::documents;
-use crate::when;
 
 #[derive(Debug, Clone, Serialize)]
 pub(super) struct RecordsView<T = Record> {

@@ -17,7 +17,7 @@ use comity_offline::failure::Failure;
 use crate::approvals::approve;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
-use crate::typed;
+use crate::input::typed;
 
 /// The verbs of `comity dossier`.
 #[derive(Debug, Clone, Subcommand)]

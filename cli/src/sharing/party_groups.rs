@@ -13,8 +13,8 @@ use serde::de::DeserializeOwned;
 
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
+use crate::input::typed::{self, PartyList};
 use crate::records::draft_file::{DraftFileError, DraftText, Versioned};
-use crate::typed::{self, PartyList};
 
 pub(crate) const LIST_COMMAND: &str = "comity policy group list";
 

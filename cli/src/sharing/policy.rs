@@ -22,9 +22,9 @@ use crate::approvals::approve;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 use crate::connection::wire;
+use crate::input::when;
 use crate::records::draft_file::{Versioned, with_version_line, without_version_line};
 use crate::sharing::party_groups::{self, party_or_group};
-use crate::when;
 
 /// The same example and schema files that the node's policy crate uses.
 const EXAMPLE: &str = include_str!("../../../node/policy/src/example.cedar");

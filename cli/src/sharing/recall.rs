@@ -13,9 +13,9 @@ use serde::Serialize;
 use crate::approvals::approve;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
+use crate::input::selection::{Limit, Selection};
+use crate::input::when;
 use crate::records::asked;
-use crate::selection::{Limit, Selection};
-use crate::when;
 
 /// The most recalls that are shown.
 const RECALLS_MAX: usize = 100_000;

@@ -15,10 +15,10 @@ use serde::Serialize;
 use crate::approvals::approve;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
+use crate::input::selection::Selection;
+use crate::input::when::Until;
+use crate::input::{typed, when};
 use crate::records::{asked, warn_if_hidden_from};
-use crate::selection::Selection;
-use crate::when::Until;
-use crate::{typed, when};
 
 /// The verbs of `comity release`.
 #[derive(Debug, Clone, Subcommand)]

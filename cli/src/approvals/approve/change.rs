@@ -106,7 +106,7 @@ fn show_returning(page: &mut Page, change: &Change) {
     if records.is_some() || newest_leaf.is_some() {
         page.heading("What this store has");
         page.fields("own records", records.map(|count| format!("{count} within your clearance")));
-        page.fields("newest leaf", newest_leaf.map(crate::when::local_core));
+        page.fields("newest leaf", newest_leaf.map(crate::input::when::local_core));
         page.prose("If that is less or older than you expect, refuse this, and restore a better copy.");
     }
     page.heading("The clearances and policies that return with this store");

@@ -13,7 +13,7 @@ use super::summary;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 use crate::connection::wire;
-use crate::when;
+use crate::input::when;
 
 /// The most pending approvals that are fetched. A node keeps fewer.
 pub(super) const WAITING_MAX: usize = 100_000;

@@ -10,8 +10,8 @@ use serde::Serialize;
 
 use super::{outcome, summary};
 use crate::connection::session::Session;
+use crate::input::when;
 use crate::list::consequences;
-use crate::when;
 
 /// The state, or that a pending approval has lapsed, and why.
 pub(super) fn in_words(view: &Approval) -> String {

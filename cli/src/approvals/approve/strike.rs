@@ -7,7 +7,7 @@ use comity_import::text;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 
-use crate::typed;
+use crate::input::typed;
 
 /// The fewest characters of an id that name an item.
 const PREFIX_MIN: usize = 4;

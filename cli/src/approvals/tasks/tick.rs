@@ -10,7 +10,7 @@ use serde::Serialize;
 use super::read;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
-use crate::typed;
+use crate::input::typed;
 
 /// The most tasks of one call.
 const IDS_MAX: usize = 1_000;

@@ -10,7 +10,7 @@ use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 
 use crate::approvals::batches;
-use crate::{id_file, typed};
+use crate::input::{id_file, typed};
 
 /// The fewest digits that name a ballot, and the digits of a whole id.
 const DIGITS_MIN: usize = 4;

@@ -17,7 +17,7 @@ use super::names;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 use crate::connection::wire;
-use crate::when;
+use crate::input::when;
 
 /// The most ballots that are fetched.
 const FETCHED_MAX: usize = 100_000;

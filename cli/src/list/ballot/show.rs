@@ -9,8 +9,8 @@ use comity_offline::member_codes::joined;
 use comity_offline::page::{Page, Style};
 
 use super::{next, outcome};
+use crate::input::when;
 use crate::list::{consequences, tabled_page};
-use crate::when;
 
 pub(super) fn page(style: &Style, ballot: &Ballot, tabled: &Tabled) -> String {
     let mut page = Page::new(style);

@@ -12,7 +12,7 @@ use comity_offline::failure::Failure;
 use super::dropped;
 use crate::approvals::{approve, batches};
 use crate::connection::session::Session;
-use crate::{id_file, typed};
+use crate::input::{id_file, typed};
 
 pub(super) async fn attach(
     session: &mut Session<'_>,

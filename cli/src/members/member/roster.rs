@@ -11,7 +11,7 @@ use comity_offline::page::{Page, Style, table};
 
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
-use crate::when;
+use crate::input::when;
 
 pub(super) async fn fetch(node: &Node) -> Result<Roster, Failure> {
     let asked = CallContext::about("members", "comity node status");

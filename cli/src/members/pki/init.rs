@@ -16,7 +16,7 @@ use super::overwrite::{Overwrite, check_overwrite};
 use super::passphrase::PassphraseOptions;
 use super::roots::read_roots;
 use crate::connection::session::Session;
-use crate::when;
+use crate::input::when;
 
 #[derive(Debug, Clone, Args)]
 pub(crate) struct InitOptions {

@@ -15,7 +15,7 @@ use super::overwrite::{Overwrite, check_overwrite};
 use super::passphrase::new_text;
 use super::{browser, console_authority};
 use crate::connection::session::Session;
-use crate::when;
+use crate::input::when;
 
 #[derive(Debug, Clone, Args)]
 pub(crate) struct IssueOptions {

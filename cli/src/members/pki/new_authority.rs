@@ -17,7 +17,7 @@ use serde::Serialize;
 use super::folder::{BROWSER_FOLDER, FolderOptions, MEMBER_FILE, in_folder};
 use super::passphrase::PassphraseOptions;
 use crate::connection::session::Session;
-use crate::when;
+use crate::input::when;
 
 #[derive(Debug, Clone, Args)]
 pub(crate) struct NewAuthorityOptions {

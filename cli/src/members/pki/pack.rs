@@ -12,7 +12,7 @@ use serde::Serialize;
 use super::browser;
 use super::passphrase::new_text;
 use crate::connection::session::Session;
-use crate::when;
+use crate::input::when;
 
 #[derive(Debug, Clone, Args)]
 pub(crate) struct PackOptions {

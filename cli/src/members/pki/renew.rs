@@ -27,7 +27,7 @@ use super::node_lists::{NodeLists, NodeOptions};
 use super::passphrase::PassphraseOptions;
 use super::revoked::Revoked;
 use crate::connection::session::Session;
-use crate::when;
+use crate::input::when;
 
 /// A new authority needs an approval and a new certificate for everybody, so the warning comes early.
 const AUTHORITY_WARNING_S: i64 = 90 * 86_400;

@@ -7,7 +7,7 @@ use comity_offline::page::{Page, Style, table};
 
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
-use crate::when;
+use crate::input::when;
 
 pub(super) async fn run(session: &mut Session<'_>) -> Result<(), Failure> {
     let node = Box::pin(session.node()).await?;

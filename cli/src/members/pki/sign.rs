@@ -18,7 +18,7 @@ use super::node_lists::NodeOptions;
 use super::request::{COMPARED_DIGITS, fingerprint};
 use super::revoked::{Revoked, Standing};
 use crate::connection::session::Session;
-use crate::when;
+use crate::input::when;
 
 #[derive(Debug, Clone, Args)]
 pub(crate) struct SignOptions {

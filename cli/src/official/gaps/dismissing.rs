@@ -13,8 +13,8 @@ use super::options::{DismissOptions, JudgeOptions};
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 use crate::connection::wire;
-use crate::selection::Selection;
-use crate::when;
+use crate::input::selection::Selection;
+use crate::input::when;
 
 /// The most gaps that a node dismisses at once.
 const GAPS_MAX: usize = 1_000;

@@ -8,8 +8,8 @@ use comity_core::official::gaps::{GapId, GapKind, GivenParts};
 use comity_core::subjects::subject::Slug;
 use comity_core::values::edtf::PartialDate;
 
+use crate::input::typed;
 use crate::records::marking::MarkingOptions;
-use crate::typed;
 
 /// Which gaps.
 #[derive(Debug, Clone, Args)]

@@ -18,10 +18,10 @@ use serde::Serialize;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 use crate::connection::wire;
+use crate::input::selection::Limit;
+use crate::input::{typed, when};
 use crate::official::matching;
 use crate::records::draft_file::{with_version_line, without_version_line};
-use crate::selection::Limit;
-use crate::{typed, when};
 
 const EXAMPLE: &str = include_str!("scope.toml");
 /// Begins a comment in TOML.

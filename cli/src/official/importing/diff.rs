@@ -14,7 +14,7 @@ use serde::Serialize;
 use super::lists::snapshots;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
-use crate::selection::{LeftOut, Limit};
+use crate::input::selection::{LeftOut, Limit};
 
 /// The options of `comity import diff`.
 #[derive(Debug, Clone, Args)]

@@ -10,8 +10,8 @@ use serde::Serialize;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 use crate::connection::wire;
-use crate::selection::Limit;
-use crate::when;
+use crate::input::selection::Limit;
+use crate::input::when;
 
 pub(super) async fn run(of: Option<Slug>, limit: Limit, session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;

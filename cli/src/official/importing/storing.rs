@@ -96,7 +96,7 @@ impl ListOptions {
             published: self.published,
             force: self.force,
             programmes: self.programme.iter().map(|code| comity_import::text::title(code)).collect(),
-            imposes: self.imposes.iter().cloned().map(crate::typed::measure_kind).collect(),
+            imposes: self.imposes.iter().cloned().map(crate::input::typed::measure_kind).collect(),
             list,
         };
         Ok((what, Hints { encoding: self.encoding, day_order: self.dates, as_of, only_official_columns: true }))

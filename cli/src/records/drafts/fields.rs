@@ -10,7 +10,7 @@ use serde_json::{Map, Value, json};
 
 use super::cell::{self, ReadDate, TOO_LONG};
 use super::columns::{Column, Shape};
-use crate::typed;
+use crate::input::typed;
 
 /// A proposal as JSON, with the primary name in `name` and the other names in `aliases`.
 #[derive(Debug, Clone)]

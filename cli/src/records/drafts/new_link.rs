@@ -9,7 +9,7 @@ use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 
 use crate::connection::refusal::CallContext;
-use crate::typed;
+use crate::input::typed;
 
 /// A relation, and the record at its other end, as they are typed. An entry is a record of the agreed list.
 #[derive(Debug, Clone)]

@@ -13,8 +13,8 @@ use comity_offline::failure::Failure;
 
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
+use crate::input::{id_file, typed};
 use crate::records::filtered_drafts;
-use crate::{id_file, typed};
 
 /// Whose drafts a filter takes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

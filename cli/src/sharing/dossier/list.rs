@@ -8,7 +8,7 @@ use serde_json::json;
 
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
-use crate::when;
+use crate::input::when;
 
 pub(super) async fn run(session: &mut Session<'_>, entry: Option<&EntryId>) -> Result<(), Failure> {
     let dossiers = dossier::list(&session.node().await?, entry).await;

@@ -7,7 +7,7 @@ use comity_import::text;
 use comity_offline::failure::Failure;
 use comity_system::file::read_bounded;
 
-use crate::typed;
+use crate::input::typed;
 
 /// Begins a comment in Cedar.
 pub(super) const COMMENT: &str = "//";

@@ -16,9 +16,10 @@ use serde::Serialize;
 use crate::approvals::approve;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
+use crate::input::when;
+use crate::records;
 use crate::records::draft_file;
 use crate::records::draft_file::Versioned;
-use crate::{records, when};
 
 /// An example of clearances.
 pub(super) const EXAMPLE: &str = include_str!("people.yaml");

@@ -10,9 +10,10 @@ use comity_offline::page::{Page, table};
 use crate::approvals::approve;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
+use crate::input::when;
+use crate::records;
 use crate::records::draft_file;
 use crate::records::draft_file::Versioned;
-use crate::{records, when};
 
 const EXAMPLE: &str = "\
 # With `enforced: true`, the node admits only these keys. Yours and your approver's must be among them.

@@ -10,9 +10,9 @@ use comity_offline::page::{Page, Style, one_line, table};
 
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
+use crate::input::when;
 use crate::node::node_status::warning_note;
 use crate::records::view::title;
-use crate::when;
 
 /// How the records in one situation are listed.
 struct Situation {

@@ -11,10 +11,10 @@ use comity_offline::page::table;
 
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
+use crate::input::selection::Limit;
+use crate::input::when;
 use crate::records::holders::{MAY_BE_INCOMPLETE, state_in_words, view_in_words};
 use crate::records::view::title;
-use crate::selection::Limit;
-use crate::when;
 
 #[derive(Debug, Clone, Args)]
 pub(crate) struct TakeBackOptions {

@@ -6,8 +6,8 @@ use serde::Serialize;
 
 use super::renewal::{Renewal, Status};
 use crate::connection::session::Session;
+use crate::input::when;
 use crate::members::pki::folder::FolderOptions;
-use crate::when;
 
 pub(super) fn show(
     session: &mut Session<'_>,

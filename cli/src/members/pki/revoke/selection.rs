@@ -12,9 +12,9 @@ use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use serde::{Serialize, Serializer};
 
+use crate::input::when;
 use crate::members::pki::certificates::{authorities, certificates_in, current_files};
 use crate::members::pki::folder::FolderOptions;
-use crate::when;
 
 #[derive(Debug, Clone, Args)]
 pub(crate) struct SelectionOptions {

@@ -150,7 +150,7 @@ mod tests {
     use comity_core::Timestamp;
 
     use super::*;
-    use crate::when;
+    use crate::input::when;
 
     #[test]
     fn documents_are_normalized() {

@@ -9,7 +9,7 @@ use comity_import::{text, typed_date};
 use granit_parser::{Event, Parser, ScalarStyle};
 
 use super::arguments::word;
-use crate::when;
+use crate::input::when;
 
 /// Fields with lower-case keywords.
 const LOWER_CASE: [&str; 14] = [

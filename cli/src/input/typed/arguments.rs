@@ -18,8 +18,8 @@ use comity_core::{MemberId, RecordId, RecordKind, Role, Tier, Timestamp, Version
 use comity_import::{text, typed_date};
 use jiff::civil::Date;
 
-use crate::short_ids::ShortIds;
-use crate::when;
+use crate::input::short_ids::ShortIds;
+use crate::input::when;
 
 /// Parses a keyword or an id, ignoring surrounding spaces and letter case.
 ///

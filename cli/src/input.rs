@@ -1,0 +1,7 @@
+//! Reads what people type or save: keywords, ids, times, and the options that shorten a list.
+
+pub(crate) mod id_file;
+pub(crate) mod selection;
+pub(crate) mod short_ids;
+pub(crate) mod typed;
+pub(crate) mod when;
