@@ -10,7 +10,7 @@ use comity_core::official::scope::Scope;
 use comity_import::{Format, Hints, Progress, read_with};
 use comity_testkit::{Need, list_encoding, need};
 
-const EXAMPLE: &str = include_str!("../../src/official/gaps/scope.toml");
+const EXAMPLE: &str = include_str!("../../commands/src/official/gaps/scope.toml");
 const LISTS: &[(&str, &str)] = &[
     ("ofac-csv", "us-ofac-sdn-2019-01"),
     ("uk-ofsi-csv", "uk/ofsi-sanctionsconlist-2018-04-13.csv"),

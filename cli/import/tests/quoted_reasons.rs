@@ -15,7 +15,7 @@ use comity_core::records::marking::Marking;
 use comity_import::{Format, Hints, Progress, read_with};
 use comity_testkit::{Need, list_encoding, need};
 
-const EXAMPLE: &str = include_str!("../../src/official/gaps/scope.toml");
+const EXAMPLE: &str = include_str!("../../commands/src/official/gaps/scope.toml");
 /// Each list, and whether all of it is drafted: the EU's sample has nobody in scope. Switzerland's has only an amendment.
 const LISTS: &[(&str, &str, bool)] = &[
     ("ofac-csv", "us-ofac-sdn-2019-01", false),

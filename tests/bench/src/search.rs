@@ -23,7 +23,7 @@ use super::import::files;
 /// The UN's list is the sixth. It is imported in an older version first.
 const FORMATS: [&str; 5] = ["ofac-csv", "us-csl", "uk-ofsi-csv", "ca-xml", "au-xlsx"];
 const OLDER_UN: &str = "data/lists/un/consolidated-2020-03-20.xml";
-const SCOPE: &str = include_str!("../../../cli/src/official/gaps/scope.toml");
+const SCOPE: &str = include_str!("../../../cli/commands/src/official/gaps/scope.toml");
 const LARGE_RECORDS: u64 = 150_000;
 /// A word of at most so many names is changed in each generated copy.
 const RARE_MAX: usize = 20;

@@ -149,7 +149,7 @@ async fn a_correction_and_201_removals_from_a_real_list_are_handled_in_the_brows
     desk.run(&["import", "ofac-csv", &ofac]).await;
     let ofsi = format!("{lists}/uk/ofsi-sanctionsconlist-2018-04-13.csv");
     desk.run(&["import", "uk-ofsi-csv", &ofsi, "--encoding", "windows-1252"]).await;
-    let scope = desk.setup.file("scope.toml", include_str!("../../../../cli/src/official/gaps/scope.toml"));
+    let scope = desk.setup.file("scope.toml", include_str!("../../../../cli/commands/src/official/gaps/scope.toml"));
     desk.run(&["gaps", "scope", "apply", &scope]).await;
     desk.open("/scope").look("real-scope").open("/matches/pair").look("real-pair");
     desk.all("/gaps/draft").click(CONFIRM).list_all_drafts().await;

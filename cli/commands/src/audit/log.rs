@@ -230,7 +230,7 @@ mod tests {
     fn the_manual_has_every_field_of_a_line() {
         let line = serde_json::json!(parts::split(hostile())[0]);
         for field in [&line, &line["touched"][0]].into_iter().flat_map(|it| it.as_object().unwrap().keys()) {
-            assert!(include_str!("../../../docs/audit-review.md").contains(&format!("`{field}`")), "{field}");
+            assert!(include_str!("../../../../docs/audit-review.md").contains(&format!("`{field}`")), "{field}");
         }
     }
 

@@ -85,7 +85,7 @@ async fn more_than_half_of_the_others_must_have_cosigned() {
 #[tokio::test]
 async fn the_vectors_are_proven_and_continue_the_older_checkpoint() {
     let files = Files::new();
-    let vectors = Path::new(env!("CARGO_MANIFEST_DIR")).join("../node/core/src/audit/access/vectors");
+    let vectors = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../node/core/src/audit/access/vectors");
     for name in ["genesis.json", "range.bundle", "middle.bundle", "selected.bundle", "older.checkpoint"] {
         files.file(name, &std::fs::read(vectors.join(name)).unwrap());
     }

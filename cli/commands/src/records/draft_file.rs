@@ -41,10 +41,10 @@ pub(crate) const INQUIRY_EXAMPLE: &str = include_str!("draft_file/inquiry.yaml")
 /// An example of an evidence reference.
 pub const EVIDENCE_EXAMPLE: &str = include_str!("draft_file/evidence.yaml");
 
-pub const PROPOSAL_SCHEMA: &str = include_str!("../../../proto/schemas/proposal.schema.json");
-pub const INCIDENT_SCHEMA: &str = include_str!("../../../proto/schemas/incident.schema.json");
-pub const EVIDENCE_SCHEMA: &str = include_str!("../../../proto/schemas/evidence.schema.json");
-pub const INQUIRY_SCHEMA: &str = include_str!("../../../proto/schemas/inquiry.schema.json");
+pub const PROPOSAL_SCHEMA: &str = include_str!("../../../../proto/schemas/proposal.schema.json");
+pub const INCIDENT_SCHEMA: &str = include_str!("../../../../proto/schemas/incident.schema.json");
+pub const EVIDENCE_SCHEMA: &str = include_str!("../../../../proto/schemas/evidence.schema.json");
+pub const INQUIRY_SCHEMA: &str = include_str!("../../../../proto/schemas/inquiry.schema.json");
 
 /// Why a file is not a valid draft.
 #[derive(Debug, thiserror::Error)]

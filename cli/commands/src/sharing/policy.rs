@@ -27,8 +27,8 @@ use crate::records::draft_file::{Versioned, with_version_line, without_version_l
 use crate::sharing::party_groups::{self, party_or_group};
 
 /// The same example and schema files that the node's policy crate uses.
-const EXAMPLE: &str = include_str!("../../../node/policy/src/example.cedar");
-const SCHEMA: &str = include_str!("../../../node/policy/src/comity.cedarschema");
+const EXAMPLE: &str = include_str!("../../../../node/policy/src/example.cedar");
+const SCHEMA: &str = include_str!("../../../../node/policy/src/comity.cedarschema");
 /// The most versions that are listed.
 const HISTORY_MAX: usize = 10_000;
 
