@@ -252,7 +252,9 @@ impl Shared {
     /// INVARIANT: no list is silently shorter. Any answer may have left a damaged row out, so each one says so.
     async fn with_damage(&self, person: &SpiffeId, mut answer: Answer) -> Answer {
         // If not even that can be read, there is damage, too.
-        if self.listener == Listener::Operator && self.node.records.misses_damaged(person).await.unwrap_or(true) {
+        if self.listener == Listener::Operator
+            && self.node.records.visibility.misses_damaged(person).await.unwrap_or(true)
+        {
             answer.headers_mut().insert(DAMAGED_HEADER, HeaderValue::from_static("1"));
         }
         answer

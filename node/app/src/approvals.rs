@@ -57,7 +57,7 @@ use crate::onward::OnwardReleases;
 use crate::pins::PinnedKeys;
 use crate::policies::Policies;
 use crate::recalls::Recalls;
-use crate::records::Records;
+use crate::records::services::RecordServices;
 use crate::rollback_check::RollbackCheck;
 use crate::service::app_service;
 
@@ -90,7 +90,7 @@ pub struct ApprovalServices {
     pub(crate) policies: Policies,
     pub(crate) pins: PinnedKeys,
     pub(crate) agreed_list: AgreedList,
-    pub(crate) records: Records,
+    pub(crate) records: RecordServices,
     pub(crate) delistings: Delistings,
     pub(crate) inquiries: Inquiries,
     pub(crate) onward: OnwardReleases,

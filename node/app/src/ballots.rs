@@ -60,7 +60,14 @@ use crate::boxed::boxed;
 use crate::delistings::Delistings;
 use crate::error::{AppError, InternalError};
 use crate::members::Members;
-use crate::records::{Records, short};
+use crate::records::cautions::RecordCautions;
+use crate::records::drafting::RecordEditor;
+use crate::records::notes::RecordNotes;
+use crate::records::reading::RecordReader;
+use crate::records::services::RecordServices;
+use crate::records::sharing::RecordSharing;
+use crate::records::short;
+use crate::records::visibility::RecordVisibility;
 use crate::service::app_service;
 
 app_service! {
@@ -75,7 +82,12 @@ pub struct Fields {
     consensus: Consensus,
     access_log: AccessLog,
     agreed_list: AgreedList,
-    records: Records,
+    record_visibility: RecordVisibility,
+    record_notes: RecordNotes,
+    record_reader: RecordReader,
+    record_editor: RecordEditor,
+    record_cautions: RecordCautions,
+    record_sharing: RecordSharing,
     delistings: Delistings,
     order: TablingOrder,
     last_comparison: LastComparison,
@@ -128,7 +140,7 @@ impl Ballots {
         consensus: Consensus,
         access_log: AccessLog,
         agreed_list: AgreedList,
-        records: Records,
+        records: &RecordServices,
         delistings: Delistings,
     ) -> Self {
         Self(KnownSync::new(Fields {
@@ -137,7 +149,12 @@ impl Ballots {
             consensus,
             access_log,
             agreed_list,
-            records,
+            record_visibility: records.visibility.clone(),
+            record_notes: records.notes.clone(),
+            record_reader: records.reader.clone(),
+            record_editor: records.editor.clone(),
+            record_cautions: records.cautions.clone(),
+            record_sharing: records.sharing.clone(),
             delistings,
             order: TablingOrder::default(),
             last_comparison: LastComparison::default(),

@@ -22,7 +22,10 @@ use crate::action::ApprovalRequest;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::members::Members;
-use crate::records::Records;
+use crate::records::drafting::RecordEditor;
+use crate::records::reading::RecordReader;
+use crate::records::services::RecordServices;
+use crate::records::sharing::RecordSharing;
 use crate::service::app_service;
 
 app_service! {
@@ -35,7 +38,9 @@ pub struct Fields {
     members: Members,
     store: NationalStore,
     consensus: Consensus,
-    records: Records,
+    record_reader: RecordReader,
+    record_editor: RecordEditor,
+    record_sharing: RecordSharing,
 }
 
 /// A request to register.
@@ -120,8 +125,15 @@ pub enum DelistingState {
 }
 
 impl Delistings {
-    pub(crate) fn new(members: Members, store: NationalStore, consensus: Consensus, records: Records) -> Self {
-        Self(KnownSync::new(Fields { members, store, consensus, records }))
+    pub(crate) fn new(members: Members, store: NationalStore, consensus: Consensus, records: &RecordServices) -> Self {
+        Self(KnownSync::new(Fields {
+            members,
+            store,
+            consensus,
+            record_reader: records.reader.clone(),
+            record_editor: records.editor.clone(),
+            record_sharing: records.sharing.clone(),
+        }))
     }
 
     /// Who wrote each request that this member received, by the request's id.
@@ -217,16 +229,17 @@ impl Delistings {
     ) -> Result<DelistingOutcome, AppError> {
         let is_own = to == self.members.member();
         let mut violations = Violations::default();
-        self.records.check_marking(author, document.marking(), &mut violations);
+        self.record_editor.check_marking(author, document.marking(), &mut violations);
         violations.into_result()?;
         document.check()?;
-        let new = self.records.new_record(author, document)?;
+        let new = self.record_editor.new_record(author, document)?;
         let notes = Vec::from_iter((!from.is_empty()).then(|| note_on_petitioner(&new, from)));
         let row = self.store.records().create_with_notes(new, notes).await?;
         if is_own {
             return Ok(DelistingOutcome::Done(row.id));
         }
-        let asked = self.records.request_share(author, vec![(row.id, Some(row.version))], vec![to], None).await?;
+        let asked =
+            self.record_sharing.request_share(author, vec![(row.id, Some(row.version))], vec![to], None).await?;
         Ok(DelistingOutcome::Waits { asked: Box::new(asked), to })
     }
 }

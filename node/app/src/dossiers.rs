@@ -19,7 +19,12 @@ use self::list_changes::ListChanges;
 use crate::agreed_list::AgreedList;
 use crate::members::Members;
 use crate::policies::Policies;
-use crate::records::Records;
+use crate::records::cautions::RecordCautions;
+use crate::records::notes::RecordNotes;
+use crate::records::reading::RecordReader;
+use crate::records::services::RecordServices;
+use crate::records::sharing::RecordSharing;
+use crate::records::visibility::RecordVisibility;
 use crate::service::app_service;
 
 app_service! {
@@ -34,7 +39,11 @@ pub struct Fields {
     consensus: Consensus,
     agreed_list: AgreedList,
     policies: Policies,
-    records: Records,
+    record_visibility: RecordVisibility,
+    record_notes: RecordNotes,
+    record_reader: RecordReader,
+    record_cautions: RecordCautions,
+    record_sharing: RecordSharing,
     list_changes: Mutex<ListChanges>,
 }
 
@@ -45,9 +54,21 @@ impl Dossiers {
         consensus: Consensus,
         agreed_list: AgreedList,
         policies: Policies,
-        records: Records,
+        records: &RecordServices,
     ) -> Self {
         let list_changes = Mutex::new(ListChanges::new(members.genesis()));
-        Self(KnownSync::new(Fields { members, store, consensus, agreed_list, policies, records, list_changes }))
+        Self(KnownSync::new(Fields {
+            members,
+            store,
+            consensus,
+            agreed_list,
+            policies,
+            record_visibility: records.visibility.clone(),
+            record_notes: records.notes.clone(),
+            record_reader: records.reader.clone(),
+            record_cautions: records.cautions.clone(),
+            record_sharing: records.sharing.clone(),
+            list_changes,
+        }))
     }
 }

@@ -18,9 +18,13 @@ use crate::boxed::boxed;
 use crate::error::AppError;
 use crate::members::Members;
 use crate::policies::Policies;
-use crate::records::shown::ShownRecord;
+use crate::records::Position;
+use crate::records::reading::RecordReader;
+use crate::records::reading::shown::ShownRecord;
+use crate::records::services::RecordServices;
+use crate::records::sharing::RecordSharing;
 use crate::records::view::RecordView;
-use crate::records::{Position, Records};
+use crate::records::visibility::RecordVisibility;
 use crate::service::app_service;
 
 app_service! {
@@ -33,7 +37,9 @@ pub struct Fields {
     members: Members,
     store: NationalStore,
     policies: Policies,
-    records: Records,
+    record_visibility: RecordVisibility,
+    record_reader: RecordReader,
+    record_sharing: RecordSharing,
 }
 
 #[derive(Debug, Clone)]
@@ -57,8 +63,15 @@ pub enum InquiryState {
 }
 
 impl Inquiries {
-    pub(crate) fn new(members: Members, store: NationalStore, policies: Policies, records: Records) -> Self {
-        Self(KnownSync::new(Fields { members, store, policies, records }))
+    pub(crate) fn new(members: Members, store: NationalStore, policies: Policies, records: &RecordServices) -> Self {
+        Self(KnownSync::new(Fields {
+            members,
+            store,
+            policies,
+            record_visibility: records.visibility.clone(),
+            record_reader: records.reader.clone(),
+            record_sharing: records.sharing.clone(),
+        }))
     }
 
     /// The requests that a person may see, the one that is due first at the top.
@@ -74,7 +87,7 @@ impl Inquiries {
             match record.body() {
                 Some(ReadBody::Inquiry(Inquiry { case, due, .. })) => {
                     let asked = self.asked_by(&record);
-                    let Some(record) = self.records.show_in_list(person, &record) else { continue };
+                    let Some(record) = self.record_reader.show_in_list(person, &record) else { continue };
                     views.insert((record.id, record.version), InquiryView { record, case, due, asked });
                 }
                 Some(ReadBody::InquiryReply(reply)) => replies.push((record, reply)),
@@ -115,7 +128,7 @@ impl Inquiries {
         let (request, inquiry) = self.inquiry(person, id).await?;
         let mut cases = Vec::new();
         for entry in &inquiry.entries {
-            cases.push(self.records.related(person, &LinkTarget::Entry(entry.clone()), None).await?);
+            cases.push(self.record_reader.related(person, &LinkTarget::Entry(entry.clone()), None).await?);
         }
         let is_on_entry = |record: &RecordView| cases.iter().any(|case| case.has(record));
         let is_meant = |it: &RecordView| matches!(it.body(), Some(ReadBody::Incident(body)) if inquiry.may_mean(&body));
@@ -128,7 +141,7 @@ impl Inquiries {
         let linked: BTreeSet<LinkTarget> = incidents.map(LinkTarget::Record).chain(of_cases).collect();
         for target in linked.difference(&attacks) {
             let LinkTarget::Record(id) = target else { continue };
-            match self.records.visible(person, *id).await {
+            match self.record_reader.visible(person, *id).await {
                 Ok(record) if !record.is_taken_back() => found.push(record),
                 Ok(_) | Err(AppError::NotFound(_)) => {}
                 Err(error) => return Err(error),
@@ -139,7 +152,7 @@ impl Inquiries {
         }
         found.sort_by_key(RecordView::id);
         found.dedup_by_key(|it| it.id());
-        Ok(found.iter().filter_map(|record| self.records.show_in_list(person, record)).collect())
+        Ok(found.iter().filter_map(|record| self.record_reader.show_in_list(person, record)).collect())
     }
 
     /// The records that came from a party between a request and that party's answer, which names none.
@@ -154,18 +167,18 @@ impl Inquiries {
             _ => false,
         };
         let answers =
-            self.records.all_of(person, RecordKind::InquiryReply.base(), &is_answer, Position::RECEIVED).await?;
+            self.record_reader.all_of(person, RecordKind::InquiryReply.base(), &is_answer, Position::RECEIVED).await?;
         let fits = |record: &RecordView| answers.iter().any(|answer| came_with(record, answer, asked));
         let mut found = Vec::new();
         for kind in [RecordKind::Evidence, RecordKind::Incident, RecordKind::Proposal] {
-            found.extend(self.records.all_of(person, kind, &fits, Position::RECEIVED).await?);
+            found.extend(self.record_reader.all_of(person, kind, &fits, Position::RECEIVED).await?);
         }
         Ok(found)
     }
 
     async fn inquiry(&self, person: &SpiffeId, id: RecordId) -> Result<(RecordView, Inquiry), AppError> {
         let missing = AppError::NotFound("request");
-        let record = match self.records.visible(person, id).await {
+        let record = match self.record_reader.visible(person, id).await {
             Err(AppError::NotFound(_)) => return Err(missing),
             record => record?,
         };
@@ -180,9 +193,9 @@ impl Inquiries {
         kind: RecordKind,
         is_wanted: &(dyn Fn(&RecordView) -> bool + Sync),
     ) -> Result<Vec<RecordView>, AppError> {
-        let mut found = self.records.all_of(person, kind.base(), is_wanted, Position::OWN).await?;
+        let mut found = self.record_reader.all_of(person, kind.base(), is_wanted, Position::OWN).await?;
         found.retain(|record| !record.is_taken_back());
-        found.extend(self.records.all_of(person, kind.base(), is_wanted, Position::RECEIVED).await?);
+        found.extend(self.record_reader.all_of(person, kind.base(), is_wanted, Position::RECEIVED).await?);
         Ok(found)
     }
 }

@@ -35,8 +35,8 @@ use crate::onward::OnwardReleases;
 use crate::pins::PinnedKeys;
 use crate::policies::Policies;
 use crate::recalls::Recalls;
-use crate::records::Records;
 use crate::records::feed::{Encode, RecordFeed};
+use crate::records::services::RecordServices;
 use crate::reminders::Reminders;
 use crate::repeated::{self, CallStart};
 use crate::rollback_check::RollbackCheck;
@@ -100,7 +100,7 @@ pub struct Node {
     /// The agreed entries and their publications.
     pub agreed_list: AgreedList,
     /// This member's records, and copies of partners'.
-    pub records: Records,
+    pub records: RecordServices,
     /// Requests for delisting, and their refusals.
     pub delistings: Delistings,
     /// Requests for assistance, and the replies to them.
@@ -162,17 +162,17 @@ impl Node {
             parts.equivalences,
             parts.policy_dir,
         );
-        let records = Records::new(members.clone(), store.clone(), agreed_list.clone(), policies.clone());
-        let delistings = Delistings::new(members.clone(), store.clone(), consensus.clone(), records.clone());
-        let inquiries = Inquiries::new(members.clone(), store.clone(), policies.clone(), records.clone());
-        let onward = OnwardReleases::new(members.clone(), store.clone(), policies.clone(), records.clone());
+        let records = RecordServices::new(&members, &store, &agreed_list, &policies);
+        let delistings = Delistings::new(members.clone(), store.clone(), consensus.clone(), &records);
+        let inquiries = Inquiries::new(members.clone(), store.clone(), policies.clone(), &records);
+        let onward = OnwardReleases::new(members.clone(), store.clone(), policies.clone(), &records);
         let dossiers = Dossiers::new(
             members.clone(),
             store.clone(),
             consensus.clone(),
             agreed_list.clone(),
             policies.clone(),
-            records.clone(),
+            &records,
         );
         let ballots = Ballots::new(
             members.clone(),
@@ -180,15 +180,15 @@ impl Node {
             consensus.clone(),
             access_log.clone(),
             agreed_list.clone(),
-            records.clone(),
+            &records,
             delistings.clone(),
         );
         let recalls = Recalls::new(
             members.clone(),
-            store.clone(),
-            consensus.clone(),
+            (store.clone(), consensus.clone()),
             access_log.clone(),
-            records.clone(),
+            policies.clone(),
+            &records,
             dossiers.clone(),
             parts.backup_days,
         );
@@ -226,7 +226,7 @@ impl Node {
             store.clone(),
             consensus.clone(),
             agreed_list.clone(),
-            records.clone(),
+            &records,
             ballots.clone(),
             approvals.clone(),
         );
@@ -294,7 +294,7 @@ impl Node {
     #[boxed]
     pub async fn record_feed(&self, person: &SpiffeId, cursor: &str, encode: Encode) -> Result<RecordFeed, AppError> {
         let log_origin = self.access_log.access_log_origin();
-        RecordFeed::open(&self.records, &self.readers, person, log_origin, cursor, encode).await
+        RecordFeed::open(&self.records.reader, &self.readers, person, log_origin, cursor, encode).await
     }
 
     /// Begins a call with a request id that creates neither an approval nor a draft.

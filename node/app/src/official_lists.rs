@@ -57,7 +57,12 @@ use crate::ballots::entry_cautions::GapsOfEntries;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::members::Members;
-use crate::records::Records;
+use crate::records::cautions::RecordCautions;
+use crate::records::drafting::RecordEditor;
+use crate::records::notes::RecordNotes;
+use crate::records::reading::RecordReader;
+use crate::records::services::RecordServices;
+use crate::records::visibility::RecordVisibility;
 use crate::service::app_service;
 
 /// The most snapshots of one answer.
@@ -81,7 +86,11 @@ pub struct Fields {
     store: NationalStore,
     consensus: Consensus,
     agreed_list: AgreedList,
-    records: Records,
+    record_visibility: RecordVisibility,
+    record_notes: RecordNotes,
+    record_reader: RecordReader,
+    record_editor: RecordEditor,
+    record_cautions: RecordCautions,
     ballots: Ballots,
     approvals: Approvals,
     kept: tokio::sync::Mutex<Option<Arc<kept::Joined>>>,
@@ -237,7 +246,7 @@ impl OfficialLists {
         store: NationalStore,
         consensus: Consensus,
         agreed_list: AgreedList,
-        records: Records,
+        records: &RecordServices,
         ballots: Ballots,
         approvals: Approvals,
     ) -> Self {
@@ -246,7 +255,11 @@ impl OfficialLists {
             store,
             consensus,
             agreed_list,
-            records,
+            record_visibility: records.visibility.clone(),
+            record_notes: records.notes.clone(),
+            record_reader: records.reader.clone(),
+            record_editor: records.editor.clone(),
+            record_cautions: records.cautions.clone(),
             ballots,
             approvals,
             kept: tokio::sync::Mutex::default(),

@@ -29,9 +29,13 @@ use crate::members::Members;
 use crate::plan::PlanContext;
 use crate::policies::Policies;
 use crate::policies::releases::{Inactive, Proposed};
-use crate::records::sharing::ensure_use_allowed;
+use crate::records::ensure_not_taken_back;
+use crate::records::reading::RecordReader;
+use crate::records::services::RecordServices;
+use crate::records::sharing::RecordSharing;
+use crate::records::sharing::requests::ensure_use_allowed;
 use crate::records::view::RecordView;
-use crate::records::{Records, ensure_not_taken_back};
+use crate::records::visibility::RecordVisibility;
 use crate::service::app_service;
 
 app_service! {
@@ -44,7 +48,9 @@ pub struct Fields {
     members: Members,
     store: NationalStore,
     policies: Policies,
-    records: Records,
+    record_visibility: RecordVisibility,
+    record_reader: RecordReader,
+    record_sharing: RecordSharing,
 }
 
 /// A request and its status.
@@ -122,8 +128,15 @@ pub(crate) struct GrantRecord {
 }
 
 impl OnwardReleases {
-    pub(crate) fn new(members: Members, store: NationalStore, policies: Policies, records: Records) -> Self {
-        Self(KnownSync::new(Fields { members, store, policies, records }))
+    pub(crate) fn new(members: Members, store: NationalStore, policies: Policies, records: &RecordServices) -> Self {
+        Self(KnownSync::new(Fields {
+            members,
+            store,
+            policies,
+            record_visibility: records.visibility.clone(),
+            record_reader: records.reader.clone(),
+            record_sharing: records.sharing.clone(),
+        }))
     }
 
     /// Asks another's node, after another person's approval, that a record of its member be released to somebody else.
@@ -140,7 +153,7 @@ impl OnwardReleases {
         purpose: Purpose,
         mut until: Option<Timestamp>,
     ) -> Result<ApprovalRequest, AppError> {
-        let RecordView::Received(copy) = self.records.visible(author, record).await? else {
+        let RecordView::Received(copy) = self.record_reader.visible(author, record).await? else {
             return Err(Violations::one(
                 "record",
                 FieldProblem::OwnRecord.explained(format!("{record} is this member's own: share it")),
@@ -157,7 +170,7 @@ impl OnwardReleases {
         let purpose = with_allowed_use(record, &marking, purpose)?;
         let document = Document::Request(Request { marking, about: record, to, purpose: purpose.to_text(), until });
         document.check()?;
-        self.records.create_and_ask_share(author, document).await
+        self.record_sharing.create_and_ask_share(author, document).await
     }
 
     /// Asks that an onward release of this member's record be granted or refused.
@@ -177,7 +190,7 @@ impl OnwardReleases {
             GrantDecision::Granted => new.until.or(request.as_ref().and_then(|request| request.until)),
             GrantDecision::Refused => None,
         };
-        let row = self.records.current(author, record, None).await?;
+        let row = self.record_visibility.current(author, record, None).await?;
         ensure_not_taken_back(&row)?;
         if until.is_some_and(|until| until <= comity_system::now()) {
             return Err(Violations::one("until", FieldProblem::InPast).into());
@@ -209,7 +222,7 @@ impl OnwardReleases {
 
     /// A request that reached this node and is about a record of this member.
     async fn request(&self, person: &SpiffeId, id: RecordId) -> Result<Request, AppError> {
-        let RecordView::Received(copy) = self.records.visible(person, id).await? else {
+        let RecordView::Received(copy) = self.record_reader.visible(person, id).await? else {
             return Err(Violations::one(
                 "about",
                 FieldProblem::OwnRecord.explained(format!("{id} is this member's own: its originator answers it")),

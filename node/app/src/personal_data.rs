@@ -67,7 +67,9 @@ impl Node {
             }
         }
         found.extend(match entry.map(CaseId::Entry) {
-            Some(case) => candidates.mentioning(&self.records.known_ids_of_cases(person, &[case]).await?).await?,
+            Some(case) => {
+                candidates.mentioning(&self.records.reader.known_ids_of_cases(person, &[case]).await?).await?
+            }
             None => self.with_references(person, candidates.finish().await?).await?,
         });
         found.sort_by_cached_key(PersonalDataHit::key);
@@ -76,7 +78,7 @@ impl Node {
 
     /// Says of each official record whether the erasure of a draft has dismissed its gap.
     async fn add_erased_drafts(&self, person: &SpiffeId, records: &mut [PersonalDataHit]) -> Result<(), AppError> {
-        let erased = self.records.erased_drafts(person).await?;
+        let erased = self.records.visibility.erased_drafts(person).await?;
         for holding in records {
             let gap = holding.id.parse().ok().map(|record| GapId::of_subject(&record).to_string());
             if let Some(draft) = gap.and_then(|gap| erased.get(&gap)) {
@@ -100,7 +102,7 @@ impl Node {
         // The best fit comes last, and stays.
         let mut fits = BTreeMap::<String, Fit>::new();
         for (fit, cases) in subjects {
-            fits.extend(self.records.known_ids_of_cases(person, &cases).await?.into_iter().map(|id| (id, fit)));
+            fits.extend(self.records.reader.known_ids_of_cases(person, &cases).await?.into_iter().map(|id| (id, fit)));
         }
         Ok(all.into_iter().filter_map(|it| it.into_holding(|id| fits.get(id).copied())).collect())
     }

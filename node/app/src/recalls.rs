@@ -37,7 +37,12 @@ use crate::fresh;
 use crate::members::Members;
 use crate::plan::{PlanContext, Planned};
 use crate::policies::Policies;
-use crate::records::Records;
+use crate::records::cautions::RecordCautions;
+use crate::records::drafting::RecordEditor;
+use crate::records::notes::RecordNotes;
+use crate::records::reading::RecordReader;
+use crate::records::services::RecordServices;
+use crate::records::visibility::RecordVisibility;
 use crate::service::app_service;
 
 /// The most recalls of one answer to a party.
@@ -61,7 +66,11 @@ pub struct Fields {
     consensus: Consensus,
     access_log: AccessLog,
     policies: Policies,
-    records: Records,
+    record_visibility: RecordVisibility,
+    record_notes: RecordNotes,
+    record_reader: RecordReader,
+    record_editor: RecordEditor,
+    record_cautions: RecordCautions,
     dossiers: Dossiers,
     /// Changes when a recall was made.
     recalled: watch::Sender<u64>,
@@ -94,10 +103,10 @@ fn dossier_in_summary(to: &Addressee) -> String {
 impl Recalls {
     pub(crate) fn new(
         members: Members,
-        store: NationalStore,
-        consensus: Consensus,
+        (store, consensus): (NationalStore, Consensus),
         access_log: AccessLog,
-        records: Records,
+        policies: Policies,
+        records: &RecordServices,
         dossiers: Dossiers,
         backup_days: u32,
     ) -> Self {
@@ -106,8 +115,12 @@ impl Recalls {
             store,
             consensus,
             access_log,
-            policies: records.policies().clone(),
-            records,
+            policies,
+            record_visibility: records.visibility.clone(),
+            record_notes: records.notes.clone(),
+            record_reader: records.reader.clone(),
+            record_editor: records.editor.clone(),
+            record_cautions: records.cautions.clone(),
             dossiers,
             recalled: watch::Sender::new(0),
             answered: watch::Sender::new(0),
@@ -127,7 +140,7 @@ impl Recalls {
         record: RecordId,
         reason: String,
     ) -> Result<ApprovalRequest, AppError> {
-        let row = match self.records.current(author, record, None).await {
+        let row = match self.record_visibility.current(author, record, None).await {
             // It may be a lost record that partners hold. A person who is not cleared gets the same error as for no
             // record.
             Err(AppError::NotFound(_)) if record.originator() == self.members.member() => {
@@ -138,7 +151,7 @@ impl Recalls {
         let parties = self.store.outbox().ever_received(record).await.map_err(InternalError::Store)?;
         let dossiers = self.dossiers.addressees_of(Some(author), record).await?.named;
         if parties.is_empty() && dossiers.is_empty() {
-            return Err(self.records.nobody_to_recall_from(&row).await?);
+            return Err(self.record_reader.nobody_to_recall_from(&row).await?);
         }
         let marking = Marking { releasable_to: [].into(), ..row.document.marking().clone() };
         let recall = Recall { marking, about: record, reason };
@@ -244,8 +257,8 @@ impl Recalls {
 
     /// A recall that was stored before 0.5.0 has the marking of its request, which may be below the record's.
     async fn may_see_made(&self, person: &SpiffeId, made: &StoredRecall) -> Result<bool, AppError> {
-        Ok(self.records.may_know(person, made.recall).await?
-            && self.records.may_know_existing(person, made.record).await?)
+        Ok(self.record_visibility.may_know(person, made.recall).await?
+            && self.record_visibility.may_know_existing(person, made.record).await?)
     }
 
     fn view_of(&self, recall: StoredRecall) -> RecallView {
@@ -271,7 +284,7 @@ impl Recalls {
             let Some(last) = found.last() else { break };
             after = Some(last.recall);
             for recall in found {
-                if views.len() < limit && self.records.may_know_recall(person, &recall).await? {
+                if views.len() < limit && self.record_visibility.may_know_recall(person, &recall).await? {
                     views.push(recall);
                 }
             }
@@ -291,7 +304,7 @@ impl Recalls {
             let mut found = found.map_err(InternalError::Store)?;
             after = found.get(ROWS_PER_STEP - 1).map(|last| last.recall);
             found.retain(is_wanted);
-            recalls.extend(self.records.known_recalls(person, found).await?);
+            recalls.extend(self.record_visibility.known_recalls(person, found).await?);
             if after.is_none() {
                 return Ok(recalls);
             }

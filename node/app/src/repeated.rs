@@ -145,13 +145,14 @@ mod tests {
         let spaced = format!(" {text}\n");
         let create = async |text: &str| {
             let request_id = Some("request-1".to_owned());
-            node.records.create_record(&author, RecordKind::Proposal, text.as_bytes(), request_id).await.unwrap()
+            node.records.editor.create_record(&author, RecordKind::Proposal, text.as_bytes(), request_id).await.unwrap()
         };
         let (first, second) = tokio::join!(create(&text), create(&spaced));
         assert_eq!(first.id, second.id);
         let later = proposal("Later");
         let revised = node
             .records
+            .editor
             .update_record(&author, first.id, first.version, later.as_bytes(), crate::IfShared::EndShares)
             .await
             .unwrap();

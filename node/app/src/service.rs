@@ -7,6 +7,12 @@ macro_rules! app_service {
         #[derive(Clone)]
         pub struct $name(comity_core::KnownSync<Fields>);
 
+        impl From<Fields> for $name {
+            fn from(fields: Fields) -> Self {
+                Self(comity_core::KnownSync::new(fields))
+            }
+        }
+
         impl std::ops::Deref for $name {
             type Target = Fields;
 

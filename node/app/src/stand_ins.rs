@@ -14,18 +14,18 @@ use comity_store::restore::restrictions::StandIn;
 
 use crate::dossiers::given::Written;
 use crate::error::{AppError, InternalError};
-use crate::records::Records;
-use crate::records::notes::{ExcludedFromBatch, Note as _};
+use crate::records::notes::stored::{ExcludedFromBatch, Note as _};
+use crate::records::services::RecordServices;
 
 pub(crate) struct StandIns<'a> {
     store: &'a NationalStore,
-    records: &'a Records,
+    records: &'a RecordServices,
     author: SpiffeId,
 }
 
 impl<'a> StandIns<'a> {
     /// INVARIANT: this comes before the node serves, so that nothing is read or released without its restrictions.
-    pub(crate) async fn make_all(store: &'a NationalStore, records: &'a Records) -> Result<(), AppError> {
+    pub(crate) async fn make_all(store: &'a NationalStore, records: &'a RecordServices) -> Result<(), AppError> {
         let stand_ins = Self { store, records, author: unknown_person().map_err(InternalError::Store)? };
         let unreadable = |problem: String| InternalError::Corrupt { what: "file of erasures", problem };
         for line in store.restrictions().lacking().await.map_err(|error| unreadable(error.to_string()))? {
@@ -42,7 +42,7 @@ impl<'a> StandIns<'a> {
             Restriction::Excluded { record, version, approval } => {
                 self.exclusion(*record, *version, approval, line.at).await
             }
-            Restriction::MarkingRaised { .. } => Ok(StandIn::Marking(self.records.marking_of_lost())),
+            Restriction::MarkingRaised { .. } => Ok(StandIn::Marking(self.records.visibility.marking_of_lost())),
             // The store has made these when it was opened.
             Restriction::Retention { .. } | Restriction::RetentionEnded { .. } => Ok(StandIn::Nothing),
         }
@@ -50,8 +50,8 @@ impl<'a> StandIns<'a> {
 
     async fn condition(&self, record: RecordId) -> Result<StandIn, AppError> {
         let Some(row) = self.row(record).await? else { return Ok(StandIn::Nothing) };
-        let mut conditions = self.records.stored_conditions(record).await?;
-        conditions.add_lost(self.records.marking_of_condition(&row));
+        let mut conditions = self.records.notes.stored_conditions(record).await?;
+        conditions.add_lost(self.records.notes.marking_of_condition(&row));
         Ok(StandIn::Note(conditions.to_stored(record.to_string(), &self.author)))
     }
 
@@ -70,14 +70,14 @@ impl<'a> StandIns<'a> {
 
     async fn dossier(&self, given: &GivenDossier, at: Timestamp) -> Result<StandIn, AppError> {
         let GivenDossier { approval, requested, entry, intended_use, list_size, network, exhibits } = given.clone();
-        let first = self.records.notes::<Written>(&approval, 1).await?.pop();
+        let first = self.records.notes.notes::<Written>(&approval, 1).await?.pop();
         let mut written = first.unwrap_or(Written { at, list_size, network: [].into() });
         written.network.extend(network);
         // The case has the approval's id, so that two lost dossiers do not count as those of one authority.
         let to =
             Addressee { authority: "an unknown authority".to_owned(), case: format!("{approval}, lost in a restore") };
         let summary = format!("give a dossier on {entry} to {to}");
-        let clearance = Clearance { tier: self.records.marking_of_lost().tier, compartments: [].into() };
+        let clearance = Clearance { tier: self.records.visibility.marking_of_lost().tier, compartments: [].into() };
         let resource = entry.to_string();
         let selection = Selection { entry, to, intended_use, clearance, exhibits, left_out: Vec::new() };
         let new = NewApproval {

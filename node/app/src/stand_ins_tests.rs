@@ -19,7 +19,7 @@ async fn conditions(node: &TestNode, record: RecordId) -> Vec<String> {
         CautionCode::Condition { text, .. } => text,
         other => panic!("{other:?}"),
     };
-    node.records.conditions(&operator(), record).await.unwrap().into_iter().map(text).collect()
+    node.records.notes.conditions(&operator(), record).await.unwrap().into_iter().map(text).collect()
 }
 
 async fn dossier_changes(node: &TestNode) -> Vec<DossierChange> {
@@ -31,9 +31,9 @@ async fn dossier_changes(node: &TestNode) -> Vec<DossierChange> {
 async fn a_lost_condition_gets_one_stand_in_and_a_kept_one_gets_none() {
     let (node, _, tape) = with_evidence().await;
     let add = |text: &str| ConditionChange::Add(text.to_owned());
-    node.records.change_conditions(&operator(), tape, add("Blur all faces")).await.unwrap();
+    node.records.notes.change_conditions(&operator(), tape, add("Blur all faces")).await.unwrap();
     let backup = node.back_up();
-    node.records.change_conditions(&operator(), tape, add("Never in court")).await.unwrap();
+    node.records.notes.change_conditions(&operator(), tape, add("Never in court")).await.unwrap();
     assert!(!erasures(&node).contains("court"));
 
     let node = node.restore(&backup).await;
@@ -55,7 +55,7 @@ async fn a_lost_dossier_feeds_the_tasks_and_is_not_written_again() {
 
     let node = node.restore(&backup).await.restart().await;
     assert!(write(&node, operator(), &id, |_| ()).await.is_err());
-    node.records.withdraw_record(&operator(), tape, None).await.unwrap();
+    node.records.editor.withdraw_record(&operator(), tape, None).await.unwrap();
     assert_eq!(dossier_changes(&node).await, [DossierChange::ExhibitWithdrawn { exhibit: 1, record: tape }]);
 }
 
@@ -108,7 +108,7 @@ async fn a_version_whose_marking_was_raised_goes_nowhere_until_it_is_saved_again
     let node = node.restore(&backup).await;
     let low = person("operator", "low");
     assert_eq!(node.stored(record).await.document.marking().tier, Tier::Secret);
-    assert!(node.records.visible(&low, record).await.is_err());
+    assert!(node.records.reader.visible(&low, record).await.is_err());
     assert!(!Partner::of(&node, "DE").fetch().await.contains(&(record, COPY)));
 
     node.edit(record, &proposal("A title")).await;

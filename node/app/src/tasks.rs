@@ -159,7 +159,7 @@ impl Tasks {
         let tasks = self.views(person, tasks).await?;
         let (others, _) = shown::page(others, false, None, size);
         let others = self.views(person, others).await?;
-        incomplete.extend(self.records.misses_damaged(person).await?.then_some(Incomplete::Damaged));
+        incomplete.extend(self.records.visibility.misses_damaged(person).await?.then_some(Incomplete::Damaged));
         Ok(TaskPage { tasks, others, next, incomplete })
     }
 

@@ -32,7 +32,7 @@ use crate::error::AppError;
 use crate::members::Keys;
 use crate::node::{Node, NodeParts};
 use crate::policies::files::load_policies;
-use crate::records::shown::{Origin, OwnFacts};
+use crate::records::reading::shown::{Origin, OwnFacts};
 
 /// The folder is deleted when this is dropped.
 pub(crate) struct TestNode {
@@ -178,13 +178,14 @@ impl TestNode {
     /// A new [`proposal`] by [`operator`].
     pub(crate) async fn draft(&self) -> StoredRecord {
         let document = proposal("A title");
-        let created = self.records.create_record(&operator(), RecordKind::Proposal, document.as_bytes(), None).await;
+        let created =
+            self.records.editor.create_record(&operator(), RecordKind::Proposal, document.as_bytes(), None).await;
         self.stored(created.unwrap().id).await
     }
 
     /// What a person is told of an own proposal in a page of drafts.
     pub(crate) async fn facts_of_draft(&self, person: &SpiffeId, id: RecordId) -> OwnFacts {
-        let (mut drafts, _) = self.records.drafts(person, &[id], "", 1).await.unwrap();
+        let (mut drafts, _) = self.records.reader.drafts(person, &[id], "", 1).await.unwrap();
         let Origin::Own(facts) = drafts.remove(0).origin else { panic!("{id} is a partner's") };
         *facts
     }
@@ -200,6 +201,7 @@ impl TestNode {
     pub(crate) async fn edit(&self, record: RecordId, document: &str) {
         let version = self.stored(record).await.version;
         self.records
+            .editor
             .update_record(&operator(), record, version, document.as_bytes(), crate::IfShared::EndShares)
             .await
             .unwrap();

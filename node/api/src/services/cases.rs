@@ -27,7 +27,7 @@ impl v1::case_service_server::CaseService for Cases {
         if let CaseId::Proposal(proposal) = id {
             // The answer has nothing of the record itself, which need not exist.
             let is_known = case.as_ref().is_ok_and(|case| !case.ballots.is_empty())
-                || self.node.records.may_know(&caller.peer.id, proposal).await.map_err(status::of)?;
+                || self.node.records.visibility.may_know(&caller.peer.id, proposal).await.map_err(status::of)?;
             scope.touch(AccessedResource::record(proposal, None).by(if is_known { "no_title" } else { NOTHING_SHOWN }));
         }
         let comity_app::CaseView { entry, ballots, proposals } = case.map_err(status::of)?;

@@ -46,7 +46,7 @@ impl v1::personal_data_service_server::PersonalDataService for PersonalData {
         let (page, next_page_token) = paging::page(held.found, wanted, PersonalDataHit::key)?;
         scope.touch_all(page.iter().map(|it| AccessedResource::resource(&it.id).by("title")));
         let mut not_searched = inventory::not_searched();
-        if self.node.records.misses_damaged(&caller.peer.id).await.map_err(status::of)? {
+        if self.node.records.visibility.misses_damaged(&caller.peer.id).await.map_err(status::of)? {
             not_searched.insert(0, NotSearched::Damaged);
         }
         if !names_only {

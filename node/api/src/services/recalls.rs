@@ -137,8 +137,8 @@ impl v1::recall_service_server::RecallService for Recalls {
             "" => None,
             token => Some(token.parse().map_err(|_| unknown_token())?),
         };
-        let held = self.node.records.held_by(&caller.peer.id, party, after, size).await.map_err(status::of)?;
-        let may_hold_more = self.node.records.may_hold_more(&caller.peer.id, party).await.map_err(status::of)?;
+        let held = self.node.records.reader.held_by(&caller.peer.id, party, after, size).await.map_err(status::of)?;
+        let may_hold_more = self.node.records.reader.may_hold_more(&caller.peer.id, party).await.map_err(status::of)?;
         scope.touch_all(held.iter().map(|held| AccessedResource::record(held.record, None)));
         let last = held.last().filter(|_| held.len() >= size);
         Ok(Response::new(v1::ListHeldRecordsResponse {

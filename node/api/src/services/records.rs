@@ -58,13 +58,13 @@ fn sharing(request: v1::ShareRecordsRequest, scope: &AccessScope) -> Result<Shar
 impl Records {
     /// An own record after a call that changed it.
     async fn reload(&self, person: &SpiffeId, id: RecordId, scope: &AccessScope) -> Result<v1::Record, Status> {
-        let found = self.node.records.record(person, id).await.map_err(status::of)?;
+        let found = self.node.records.reader.record(person, id).await.map_err(status::of)?;
         Ok(convert::record(found, scope))
     }
 
     /// A version that a call has stored, with the warnings about its links and attacks.
     async fn stored(&self, own: ShownRecord, scope: &AccessScope) -> Result<v1::Record, Status> {
-        let cautions = convert::cautions(self.node.records.cautions(&own).await.map_err(status::of)?);
+        let cautions = convert::cautions(self.node.records.cautions.cautions(&own).await.map_err(status::of)?);
         Ok(v1::Record { cautions, ..convert::record(own, scope) })
     }
 
@@ -120,13 +120,13 @@ impl v1::record_service_server::RecordService for Records {
                 ));
             }
             Some(entry) => {
-                self.node.records.create_amendment(&caller.peer.id, &request.document, request_id, &entry).await
+                self.node.records.editor.create_amendment(&caller.peer.id, &request.document, request_id, &entry).await
             }
-            None => self.node.records.create_record(&caller.peer.id, kind, &request.document, request_id).await,
+            None => self.node.records.editor.create_record(&caller.peer.id, kind, &request.document, request_id).await,
         };
         let own = own.map_err(status::of)?;
         if let Some(original) = copy_of.filter(|_| !request.amends.is_empty()) {
-            self.node.records.inherit_base(&caller.peer.id, own.id, original).await.map_err(status::of)?;
+            self.node.records.editor.inherit_base(&caller.peer.id, own.id, original).await.map_err(status::of)?;
         }
         self.stored(own, &scope).await.map(Response::new)
     }
@@ -138,12 +138,12 @@ impl v1::record_service_server::RecordService for Records {
         let id = record_id("id", &request.id, &scope)?;
         let expected: VersionId = parse("etag", &request.etag)?;
         drafts::ensure_may_edit(&self.node, &caller, vec![id]).await?;
-        let last_copies = self.node.records.last_copies(&[id]).await.map_err(status::of)?;
+        let last_copies = self.node.records.cautions.last_copies(&[id]).await.map_err(status::of)?;
         // Receives the new version, unless this call is a repetition.
         let (made, mut revised) = oneshot::channel();
         let revise = move |node: Arc<Node>, author| async move {
             let if_shared = if request.end_shares { IfShared::EndShares } else { IfShared::Refuse };
-            let own = node.records.update_record(&author, id, expected, &request.document, if_shared).await;
+            let own = node.records.editor.update_record(&author, id, expected, &request.document, if_shared).await;
             // The receiver is gone if the caller's deadline has passed.
             let _ = made.send(own.map_err(status::of)?);
             Ok(v1::GetRecordRequest { id: id.to_string(), with_grants: false })
@@ -153,7 +153,7 @@ impl v1::record_service_server::RecordService for Records {
             return self.reload(&caller.peer.id, id, &scope).await.map(Response::new);
         };
         let mut stored = self.stored(own, &scope).await?;
-        let ended = self.node.records.last_copies_ended_since(&last_copies).await.map_err(status::of)?;
+        let ended = self.node.records.cautions.last_copies_ended_since(&last_copies).await.map_err(status::of)?;
         stored.cautions.extend(convert::cautions(ended));
         Ok(Response::new(stored))
     }
@@ -170,13 +170,13 @@ impl v1::record_service_server::RecordService for Records {
         let expected: VersionId = parse("etag", &request.etag)?;
         let author = caller.author();
         let correct = move |node: Arc<Node>, _| async move {
-            let asked = node.records.correct_record(&author, id, expected, &request.document).await;
+            let asked = node.records.sharing.correct_record(&author, id, expected, &request.document).await;
             store_request(&node, &author, asked.map_err(status::of)?).await
         };
         let author = &caller.peer.id;
         let result = match call.answer_once(correct).await?.id.as_str() {
             "" => {
-                let saved = self.node.records.record(author, id).await.map_err(status::of)?;
+                let saved = self.node.records.reader.record(author, id).await.map_err(status::of)?;
                 Answer::Record(self.stored(saved, &scope).await?)
             }
             waits => Answer::Approval(self.waiting(author, waits, &scope).await?),
@@ -195,7 +195,7 @@ impl v1::record_service_server::RecordService for Records {
         let id = record_id("id", &request.id, &scope)?;
         let author = caller.author();
         let add = move |node: Arc<Node>, _| async move {
-            let asked = node.records.add_custody_event(&author, id, &request.event).await;
+            let asked = node.records.sharing.add_custody_event(&author, id, &request.event).await;
             store_request(&node, &author, asked.map_err(status::of)?).await
         };
         let result = match call.answer_once(add).await?.id.as_str() {
@@ -219,7 +219,7 @@ impl v1::record_service_server::RecordService for Records {
             _ => return Err(status::field("add", FieldProblem::NotAllowed.explained("does not go with `remove`"))),
         };
         let change = move |node: Arc<Node>, author| async move {
-            node.records.change_conditions(&author, id, change).await.map_err(status::of)?;
+            node.records.notes.change_conditions(&author, id, change).await.map_err(status::of)?;
             Ok(v1::ChangeConditionsResponse {})
         };
         Ok(Response::new(call.answer_once(change).await?))
@@ -229,15 +229,15 @@ impl v1::record_service_server::RecordService for Records {
         let (caller, scope) = context(&request)?;
         let v1::GetRecordRequest { id, with_grants } = request.into_inner();
         let id: RecordId = parse("id", &id)?;
-        let found = self.node.records.record(&caller.peer.id, id).await;
+        let found = self.node.records.reader.record(&caller.peer.id, id).await;
         let view = found.inspect_err(|_| scope.touch(AccessedResource::record(id, None))).map_err(status::of)?;
         let (mut amends, mut outdated) = (None, None);
         if let (Origin::Own(_), RecordKind::Proposal) = (&view.origin, id.kind()) {
-            amends = self.node.records.amended(id).await.map_err(status::of)?;
-            outdated = self.node.records.amended_since(id).await.map_err(status::of)?;
+            amends = self.node.records.editor.amended(id).await.map_err(status::of)?;
+            outdated = self.node.records.editor.amended_since(id).await.map_err(status::of)?;
         }
-        let of_text = self.node.records.cautions(&view).await.map_err(status::of)?;
-        let conditions = self.node.records.conditions(&caller.peer.id, id).await.map_err(status::of)?;
+        let of_text = self.node.records.cautions.cautions(&view).await.map_err(status::of)?;
+        let conditions = self.node.records.notes.conditions(&caller.peer.id, id).await.map_err(status::of)?;
         let cautions = convert::cautions(conditions.into_iter().chain(outdated).chain(of_text));
         let amends = amends.map(|it| it.to_string()).unwrap_or_default();
         let mut grants = Vec::new();
@@ -246,7 +246,7 @@ impl v1::record_service_server::RecordService for Records {
         }
         let cleared = format!("clearance:{}", self.node.policies.cleared_to(&caller.peer.id));
         Ok(Response::new(v1::Record {
-            was_released: self.node.records.was_released(&view).await.map_err(status::of)?,
+            was_released: self.node.records.reader.was_released(&view).await.map_err(status::of)?,
             amends,
             cautions,
             grants,
@@ -280,7 +280,7 @@ impl v1::record_service_server::RecordService for Records {
             title: request.title,
             standing: convert::standing("state", request.state)?,
         };
-        let page = self.node.records.records(&caller.peer.id, &filter, &request.page_token, size).await;
+        let page = self.node.records.reader.records(&caller.peer.id, &filter, &request.page_token, size).await;
         let page = page.map_err(status::of)?;
         let records = page.records.into_iter().map(|record| convert::record(record, &scope)).collect();
         Ok(Response::new(v1::ListRecordsResponse { records, next_page_token: page.next }))
@@ -327,8 +327,13 @@ impl v1::record_service_server::RecordService for Records {
     ) -> Result<Response<v1::PreviewShareResponse>, Status> {
         let (caller, scope) = context(&request)?;
         let (records, parties, until) = sharing(request.into_inner(), &scope)?;
-        let found =
-            self.node.records.preview_share(&caller.peer.id, records, parties, until).await.map_err(status::of)?;
+        let found = self
+            .node
+            .records
+            .sharing
+            .preview_share(&caller.peer.id, records, parties, until)
+            .await
+            .map_err(status::of)?;
         let reached = found.reached.into_iter().map(convert::reached).collect();
         Ok(Response::new(v1::PreviewShareResponse { reached, cautions: convert::cautions(found.cautions) }))
     }
@@ -338,7 +343,7 @@ impl v1::record_service_server::RecordService for Records {
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let (records, parties, until) = sharing(request.into_inner(), &scope)?;
         let asked = call
-            .ask_once(self.node.records.request_share(&caller.peer.id, records, parties, until))
+            .ask_once(self.node.records.sharing.request_share(&caller.peer.id, records, parties, until))
             .await
             .map_err(status::of)?;
         Ok(pending(asked, &scope))
@@ -352,7 +357,7 @@ impl v1::record_service_server::RecordService for Records {
         let stance: Stance = parse("stance", &request.stance)?;
         let text = Some(request.text).filter(|text| !text.is_empty());
         let asked = call
-            .ask_once(self.node.records.request_opinion(&caller.peer.id, about, stance, text))
+            .ask_once(self.node.records.sharing.request_opinion(&caller.peer.id, about, stance, text))
             .await
             .map_err(status::of)?;
         scope.touch(AccessedResource::resource(&asked.approval.id));
@@ -393,7 +398,7 @@ impl v1::record_service_server::RecordService for Records {
         // The approval that waits; empty if the record was withdrawn at once.
         let author = caller.author();
         let withdraw = move |node: Arc<Node>, _| async move {
-            let done = node.records.withdraw_record(&author, id, expected).await.map_err(status::of)?;
+            let done = node.records.editor.withdraw_record(&author, id, expected).await.map_err(status::of)?;
             let id = match done {
                 Withdrawal::Done => String::new(),
                 Withdrawal::Waits(asked) => {

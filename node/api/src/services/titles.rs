@@ -32,7 +32,7 @@ pub(super) async fn list(
     if person.role() == Role::Auditor && !node.policies.audits_titles(person) {
         return Ok(Response::new(v1::ListTitlesResponse { withheld: true, ..Default::default() }));
     }
-    let titles = node.records.titles(person, &ids).await.map_err(status::of)?;
+    let titles = node.records.visibility.titles(person, &ids).await.map_err(status::of)?;
     let shown: BTreeSet<RecordId> = titles.iter().map(|title| title.id).collect();
     scope.touch_all(ids.into_iter().map(|id| match shown.contains(&id) {
         true => AccessedResource::record(id, None).by("title"),

@@ -26,7 +26,7 @@ impl Approvals {
             return Err(AppError::Precondition { reason: Reason::AuthorRevoked, problem: problem.to_owned() });
         }
         self.pins.ensure_author_is_pinned(approval)?;
-        if self.records.visible_basis(&approval.author, approval, action).await?.is_none() {
+        if self.records.visibility.visible_basis(&approval.author, approval, action).await?.is_none() {
             let problem = "its author is no longer cleared for what it is about: refuse it, and have a colleague \
                 request it";
             return Err(AppError::Precondition { reason: Reason::AuthorNotCleared, problem: problem.to_owned() });

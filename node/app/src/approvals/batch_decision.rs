@@ -17,7 +17,7 @@ use crate::approvals::batch_signing::ensure_items_exist;
 use crate::approvals::view::{ApprovalView, BatchDecision};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::records::notes::{ExcludedFromBatch, Note as _};
+use crate::records::notes::stored::{ExcludedFromBatch, Note as _};
 
 /// After this time the caller is told that the set is running.
 const ANSWER_AFTER: Duration = Duration::from_secs(4);

@@ -23,7 +23,7 @@ use crate::ballots::batch_items::{BatchItem, Next};
 use crate::ballots::entry_cautions::GapsOfEntries;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::records::notes::VisibleSets;
+use crate::records::notes::stored::VisibleSets;
 
 /// A page ends after so many bytes. With the largest item it still fits into a message.
 const PAGE_MAX_BYTES: usize = 2 * 1024 * 1024;
@@ -139,7 +139,7 @@ impl Approvals {
         let mut sets = VisibleSets::new();
         for found in attention.values_mut().flatten() {
             if let CautionCode::StruckBefore { approval } = found
-                && !self.records.may_see_set(person, approval, &mut sets).await?
+                && !self.records.notes.may_see_set(person, approval, &mut sets).await?
             {
                 *found = CautionCode::Struck;
             }

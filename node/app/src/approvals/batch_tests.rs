@@ -31,7 +31,7 @@ fn document(name: &str) -> String {
 }
 
 async fn create(node: &TestNode, document: &str) -> RecordId {
-    node.records.create_record(&operator(), RecordKind::Proposal, document.as_bytes(), None).await.unwrap().id
+    node.records.editor.create_record(&operator(), RecordKind::Proposal, document.as_bytes(), None).await.unwrap().id
 }
 
 async fn drafts(node: &TestNode, names: &[&str]) -> Vec<RecordId> {
@@ -59,7 +59,7 @@ async fn waiting_tablings(node: &TestNode, ids: &[RecordId]) -> String {
 async fn tabled(node: &TestNode, names: &[&str]) -> Vec<String> {
     let ids = drafts(node, names).await;
     node.approve(request_tabling(node, &ids).await.unwrap().asked.unwrap()).await;
-    ids.iter().map(|id| node.records.ballot_of(*id).unwrap().to_string()).collect()
+    ids.iter().map(|id| node.records.reader.ballot_of(*id).unwrap().to_string()).collect()
 }
 
 async fn items(node: &TestNode, id: &str) -> Vec<ItemView> {
@@ -193,7 +193,8 @@ async fn a_draft_of_an_amendment_is_an_amendment_alone_as_in_a_set() {
     let ballots = tabled(&node, &NAMES[..1]).await;
     node.approve(node.ballots.request_vote(&author, &ballots[0], Choice::Yes, None, false).await.unwrap()).await;
     let entry = node.agreed_list.entries(None, false, 1).await.unwrap().remove(0).entry.id;
-    let draft = node.records.create_amendment(&author, document(NAMES[1]).as_bytes(), None, &entry).await.unwrap();
+    let draft =
+        node.records.editor.create_amendment(&author, document(NAMES[1]).as_bytes(), None, &entry).await.unwrap();
     let alone = node.ballots.request_tabling(&author, draft.id, None, None).await.unwrap();
     for asked in [alone, request_tabling(&node, &[draft.id]).await.unwrap().asked.unwrap()] {
         assert!(matches!(asked.action.commands(), [CommandAction::Table { amends: Some(it), .. }] if *it == entry));

@@ -66,9 +66,9 @@ impl Approvals {
                 (None, Some(Value::from_iter([("custody", json(&canonical::to_vec(event))?)])))
             }
             Action::Record(RecordAction::Correction(correction)) => {
-                let before = self.records.show_version(person, correction.record, correction.replaces).await?;
-                let after = match self.records.show_waiting(person, shown.approval, correction).await? {
-                    None => self.records.show_version(person, correction.record, correction.version).await?,
+                let before = self.records.reader.show_version(person, correction.record, correction.replaces).await?;
+                let after = match self.records.reader.show_waiting(person, shown.approval, correction).await? {
+                    None => self.records.reader.show_version(person, correction.record, correction.version).await?,
                     waiting => waiting,
                 };
                 let Some((before, after)) = before.zip(after) else { return Ok(None) };
@@ -93,7 +93,7 @@ impl Approvals {
             return Ok(Some(draft.public_part()));
         }
         let Some(version) = shown.version(id) else { return Ok(None) };
-        let document = self.records.show_version(person, id, version).await?;
+        let document = self.records.reader.show_version(person, id, version).await?;
         let Some(Document::Proposal(proposal)) = document.as_deref() else { return Ok(None) };
         Ok(Some(proposal.public_part()))
     }

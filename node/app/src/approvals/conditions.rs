@@ -75,15 +75,22 @@ mod tests {
     /// Secret evidence with one condition.
     async fn tape(node: &TestNode) -> RecordId {
         let (author, document) = (operator(), evidence("secret"));
-        let id = node.records.create_record(&author, RecordKind::Evidence, document.as_bytes(), None).await.unwrap().id;
+        let id = node
+            .records
+            .editor
+            .create_record(&author, RecordKind::Evidence, document.as_bytes(), None)
+            .await
+            .unwrap()
+            .id;
         for _twice in 0..2 {
-            node.records.change_conditions(&author, id, Add("Ask the witness.".into())).await.unwrap();
+            node.records.notes.change_conditions(&author, id, Add("Ask the witness.".into())).await.unwrap();
         }
         id
     }
 
     async fn share(node: &TestNode, id: RecordId) -> String {
-        ask(node, node.records.request_share(&operator(), vec![(id, None)], vec![member("DE")], None).await).await
+        ask(node, node.records.sharing.request_share(&operator(), vec![(id, None)], vec![member("DE")], None).await)
+            .await
     }
 
     #[tokio::test]
@@ -98,7 +105,7 @@ mod tests {
             let seen = node.approvals.approval(&approver, &id).await.unwrap();
             assert!(seen.ensure_no_conditions().is_err());
             let etag = node.approvals.approval_etag(&approver, &seen).await.unwrap();
-            node.records.change_conditions(&operator(), record, change).await.unwrap();
+            node.records.notes.change_conditions(&operator(), record, change).await.unwrap();
             let decided =
                 node.approvals.decide_as_seen((&approver, Hex32([0; 32])), &id, Decided::Yes(None), Some(&etag));
             assert_eq!(decided.await.unwrap_err().reason(), Reason::ApprovalChanged);
@@ -123,7 +130,11 @@ mod tests {
             node.approvals.decide(&low, &id, Decided::Yes(None)).await.unwrap_err().reason(),
             Reason::ConditionsUnseen
         );
-        node.records.change_conditions(&person("operator", "low"), record, Remove(1, "Why?".into())).await.unwrap_err();
+        node.records
+            .notes
+            .change_conditions(&person("operator", "low"), record, Remove(1, "Why?".into()))
+            .await
+            .unwrap_err();
         node.approvals.decide(&approver(), &id, Decided::Yes(None)).await.unwrap();
     }
 }

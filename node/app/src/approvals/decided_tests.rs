@@ -30,7 +30,8 @@ async fn a_share_and_a_policy_show_the_texts_that_were_approved() {
     };
     let (first, draft) = (apply(0, None).await, node.draft().await);
     let share =
-        approved(&node, node.records.request_share(&operator(), vec![(draft.id, None)], vec![de], None).await).await;
+        approved(&node, node.records.sharing.request_share(&operator(), vec![(draft.id, None)], vec![de], None).await)
+            .await;
     let before = page(&node, &share, 1).await.unwrap();
     assert_eq!((before.is_superseded, before.details.reaches.len()), (false, 1));
     node.edit(draft.id, &proposal("Written later")).await;
@@ -95,7 +96,7 @@ async fn the_pages_have_every_record_once_and_one_etag_that_covers_them_all() {
     for _ in 0..21 {
         records.push((node.draft().await.id, None));
     }
-    let id = ask(&node, node.records.request_share(&operator(), records, vec![member("DE")], None).await).await;
+    let id = ask(&node, node.records.sharing.request_share(&operator(), records, vec![member("DE")], None).await).await;
     let [first, second] = [page(&node, &id, 1).await.unwrap(), page(&node, &id, 2).await.unwrap()];
     assert_eq!((first.pages, &first.etag, second.details.reaches.len()), (2, &second.etag, 1));
     let shown = Vec::from_iter(

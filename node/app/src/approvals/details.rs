@@ -17,7 +17,7 @@ use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::policies::releases::Inactive;
 use crate::recalls::uses::UsesFor;
-use crate::records::shown::record_details;
+use crate::records::reading::shown::record_details;
 
 /// How many documents are on one page of an approval.
 const PAGE_RECORDS: usize = 20;
@@ -176,10 +176,10 @@ impl Approvals {
                 let document = Document::Proposal(Box::new(draft.clone()));
                 details.records.push(record_details(*id, document.kind(), &document.to_json())?);
             } else if let Some(correction) = action.correction().filter(|_| shown.is_as_requested()) {
-                let waiting = self.records.show_waiting(person, shown.approval, correction).await?;
+                let waiting = self.records.reader.show_waiting(person, shown.approval, correction).await?;
                 details.records.extend(waiting.map(|it| record_details(*id, it.kind(), &it.to_json())).transpose()?);
             } else if let Some(version) = shown.version(*id) {
-                details.records.extend(self.records.show_in_approval(person, *id, version).await?);
+                details.records.extend(self.records.reader.show_in_approval(person, *id, version).await?);
             }
         }
         let found = self.agreed_list.consensus().read(|list| match &about.ballot {

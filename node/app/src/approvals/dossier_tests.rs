@@ -26,8 +26,11 @@ pub(crate) async fn with_evidence() -> (TestNode, EntryId, RecordId) {
     let proposal = node.draft().await.id;
     let entry = table(&node, proposal, None).await;
     let evidence = json!({ "title": "The tape", "marking": { "tier": "confidential" }, "material": "audio", "sha256": Hex32([7; 32]), "links": [proposal] });
-    let created =
-        node.records.create_record(&operator(), RecordKind::Evidence, evidence.to_string().as_bytes(), None).await;
+    let created = node
+        .records
+        .editor
+        .create_record(&operator(), RecordKind::Evidence, evidence.to_string().as_bytes(), None)
+        .await;
     (node, entry, created.unwrap().id)
 }
 
@@ -108,7 +111,7 @@ pub(crate) async fn exhibits_and_omissions(
 async fn a_restricted_exhibit_stays_out_and_is_listed_unless_it_is_named() {
     let (node, entry, plain) = with_evidence().await;
     let create = async |kind, document: serde_json::Value| {
-        node.records.create_record(&operator(), kind, document.to_string().as_bytes(), None).await.unwrap().id
+        node.records.editor.create_record(&operator(), kind, document.to_string().as_bytes(), None).await.unwrap().id
     };
     let tape = |marking, links| json!({"title": "A tape", "marking": marking, "material": "audio", "links": links});
     let orcon = json!({"tier": "official", "caveats": ["orcon"]});
@@ -121,7 +124,7 @@ async fn a_restricted_exhibit_stays_out_and_is_listed_unless_it_is_named() {
         restricted.push(create(RecordKind::Evidence, tape(marking, json!([entry]))).await);
     }
     let condition = comity_core::records::conditions::ConditionChange::Add("Ask the witness first.".into());
-    node.records.change_conditions(&operator(), restricted[3], condition).await.unwrap();
+    node.records.notes.change_conditions(&operator(), restricted[3], condition).await.unwrap();
 
     let (exhibits, mut omitted) = exhibits_and_omissions(&node, &entry, &[]).await;
     assert_eq!(exhibits, [plain, on_attack]);
@@ -138,7 +141,7 @@ async fn a_condition_after_the_approval_ends_a_dossier() {
     let approved = ask(&node, &entry).await.unwrap();
     approve(&node, &approved).await.unwrap();
     let condition = comity_core::records::conditions::ConditionChange::Add("Never to a prosecutor.".into());
-    node.records.change_conditions(&operator(), tape, condition).await.unwrap();
+    node.records.notes.change_conditions(&operator(), tape, condition).await.unwrap();
     assert_eq!(write(&node, operator(), &approved, |_| ()).await, Err(Reason::ApprovalExpired));
 }
 
@@ -150,6 +153,7 @@ async fn an_edit_ends_a_dossier_before_and_after_its_approval() {
     let row = node.stored(tape).await;
     let edited = json!({ "title": "The tape", "marking": row.document.marking(), "material": "audio", "sha256": Hex32([7; 32]) }).to_string();
     node.records
+        .editor
         .update_record(&operator(), tape, row.version, edited.as_bytes(), crate::IfShared::EndShares)
         .await
         .unwrap();
@@ -214,7 +218,8 @@ pub(super) async fn add(node: &TestNode, who: &SpiffeId, tier: &str, links: serd
     let marking = json!({ "tier": tier });
     let evidence =
         json!({ "title": "Radar", "marking": marking, "material": "audio", "sha256": Hex32([8; 32]), "links": links });
-    let created = node.records.create_record(who, RecordKind::Evidence, evidence.to_string().as_bytes(), None).await;
+    let created =
+        node.records.editor.create_record(who, RecordKind::Evidence, evidence.to_string().as_bytes(), None).await;
     created.unwrap().id
 }
 
@@ -239,7 +244,7 @@ async fn evidence_on_the_attack_is_named_to_whoever_is_cleared_for_it_and_can_be
     let ((node, entry, _), senior) = (with_evidence().await, person("operator", "senior"));
     lower_clearance(&node).await;
     let attack = br#"{"title":"Tellban","marking":{"tier":"official"},"date":"2015","place":"Tellban"}"#;
-    let attack = node.records.create_record(&senior, RecordKind::Incident, attack, None).await.unwrap().id;
+    let attack = node.records.editor.create_record(&senior, RecordKind::Incident, attack, None).await.unwrap().id;
     add(&node, &senior, "official", json!([entry, attack])).await;
     let radar = add(&node, &senior, "official", json!([attack])).await;
     let alibi = add(&node, &senior, "secret", json!([entry])).await;
@@ -276,7 +281,7 @@ async fn each_change_after_the_writing_is_a_task_until_somebody_who_sees_it_tick
     assert_eq!(open(&senior).await.1, []);
 
     let record = add(&node, &senior, "secret", json!([entry])).await;
-    node.records.withdraw_record(&operator(), tape, None).await.unwrap();
+    node.records.editor.withdraw_record(&operator(), tape, None).await.unwrap();
     let (tasks, changes) = open(&operator()).await;
     assert_eq!(changes, [DossierChange::ExhibitWithdrawn { exhibit: 1, record: tape }]);
     let hidden = open(&senior).await.0.into_iter().collect();
@@ -287,7 +292,7 @@ async fn each_change_after_the_writing_is_a_task_until_somebody_who_sees_it_tick
     adopt(&node, node.ballots.request_motion(&operator(), motion.as_bytes(), "Reasons.".into()).await.unwrap()).await;
     assert_eq!(open(&senior).await.1, [DossierChange::Annulled { entry }, DossierChange::NewEvidence { record }]);
     node.tasks.tick(&senior, Tick::AuthorityTold, open(&senior).await.0.into_iter().collect(), false).await.unwrap();
-    node.records.withdraw_record(&senior, record, None).await.unwrap();
+    node.records.editor.withdraw_record(&senior, record, None).await.unwrap();
     assert_eq!(open(&senior).await.1, [DossierChange::NewEvidence { record }]);
     node.approve(node.recalls.request_recall(&operator(), tape, "Forged.".into()).await.unwrap()).await;
     assert_eq!(open(&operator()).await.1, [DossierChange::ExhibitRecalled { exhibit: 1, record: tape }]);
@@ -305,7 +310,7 @@ async fn a_partners_link_to_a_hidden_record_changes_nothing_for_the_reader_of_it
     let receive = async |links| {
         let document = json!({ "title": "Radar", "marking": marking("official"), "material": "audio", "links": links });
         node.receive_version(evidence, VersionId::new([1; 16]), Some(&document.to_string())).await;
-        let shown = node.records.record(&operator(), evidence).await.unwrap();
+        let shown = node.records.reader.record(&operator(), evidence).await.unwrap();
         let Origin::Received(copy) = &shown.origin else { panic!("{shown:?}") };
         (copy.received, format!("{:?}", shown.views()))
     };
@@ -334,7 +339,7 @@ async fn the_recall_of_an_exhibit_takes_a_marking_that_was_raised_after_its_requ
     node.approve(asked).await;
     lower_clearance(&node).await;
     let recall = node.recalls.recall_status(&approver(), tape).await.unwrap().recall.recall;
-    assert_eq!(node.records.record(&operator(), recall).await.unwrap_err().reason(), Reason::NotFound);
+    assert_eq!(node.records.reader.record(&operator(), recall).await.unwrap_err().reason(), Reason::NotFound);
 }
 
 #[tokio::test]

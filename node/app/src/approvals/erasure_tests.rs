@@ -34,7 +34,7 @@ async fn a_proposal_is_kept_while_an_approval_or_its_ballot_needs_it() {
     let approval = node.approvals.ask(asked).await.unwrap().approval.id;
     assert_eq!(obstacles(&node, id).await, [ErasureObstacle::WaitingApproval { approval: approval.clone() }]);
     approve(&node, &approval).await.unwrap();
-    let ballot = node.records.ballot_of(id).unwrap();
+    let ballot = node.records.reader.ballot_of(id).unwrap();
     assert_eq!(obstacles(&node, id).await, [ErasureObstacle::OpenBallot { ballot }]);
 }
 
@@ -87,10 +87,11 @@ async fn an_exhibit_is_recalled_first_and_its_authority_is_still_to_be_told() {
 
     let links = [&dossiers[0].selection.entry];
     let alibi = json!({ "title": "An alibi", "marking": { "tier": "official" }, "material": "audio", "links": links });
-    let alibi = node.records.create_record(&operator(), RecordKind::Evidence, alibi.to_string().as_bytes(), None).await;
+    let alibi =
+        node.records.editor.create_record(&operator(), RecordKind::Evidence, alibi.to_string().as_bytes(), None).await;
     let alibi = alibi.unwrap().id;
     let approval = dossiers[0].approval.clone();
-    node.records.withdraw_record(&operator(), alibi, None).await.unwrap();
+    node.records.editor.withdraw_record(&operator(), alibi, None).await.unwrap();
     assert_eq!(obstacles(&node, alibi).await, [ErasureObstacle::UntoldAuthority { approval }]);
 }
 
@@ -100,9 +101,13 @@ async fn a_hidden_approval_is_not_named_and_still_prevents_the_erasure() {
     let people = br#"{"default":{"tier":"confidential"},"people":{"senior":{"tier":"secret"}}}"#;
     node.approve(node.policies.request_table_of_people(&policy_officer(), people, None).await.unwrap()).await;
     let (id, secret) = (node.draft().await.id, proposal("Hidden").replace("confidential", "secret"));
-    let secret = node.records.create_record(&senior, RecordKind::Proposal, secret.as_bytes(), None).await.unwrap();
-    let asked =
-        node.records.request_share(&senior, vec![(id, None), (secret.id, None)], vec![member("DE")], None).await;
+    let secret =
+        node.records.editor.create_record(&senior, RecordKind::Proposal, secret.as_bytes(), None).await.unwrap();
+    let asked = node
+        .records
+        .sharing
+        .request_share(&senior, vec![(id, None), (secret.id, None)], vec![member("DE")], None)
+        .await;
     let hidden = node.approvals.ask(asked.unwrap()).await.unwrap().approval.id;
 
     assert_eq!(obstacles(&node, id).await, []);
@@ -119,8 +124,13 @@ async fn a_hidden_dossier_is_named_neither_in_an_erasure_nor_in_a_recall() {
     let cutting =
         json!({ "title": "A cutting", "marking": { "tier": "official" }, "material": "audio", "links": [entry] });
     let cutting = cutting.to_string();
-    let record =
-        node.records.create_record(&operator(), RecordKind::Evidence, cutting.as_bytes(), None).await.unwrap().id;
+    let record = node
+        .records
+        .editor
+        .create_record(&operator(), RecordKind::Evidence, cutting.as_bytes(), None)
+        .await
+        .unwrap()
+        .id;
     approve(&node, &ask(&node, &entry).await.unwrap()).await.unwrap();
     let people = br#"{"default":{"tier":"confidential"},"people":{"junior":{"tier":"official"}}}"#;
     node.approve(node.policies.request_table_of_people(&policy_officer(), people, None).await.unwrap()).await;
@@ -142,7 +152,7 @@ async fn a_hidden_dossier_is_named_neither_in_an_erasure_nor_in_a_recall() {
     };
 
     assert!(!is_hidden().await.contains("NotRecalled"));
-    node.records.withdraw_record(&junior, record, None).await.unwrap();
+    node.records.editor.withdraw_record(&junior, record, None).await.unwrap();
     let asked = node.recalls.request_erasure(&junior, record, "A mistake.".into(), [].into()).await.unwrap();
     let early = node.approvals.ask(asked).await.unwrap();
     let cleared = node.approvals.approval(&operator(), &early.approval.id).await.unwrap();
@@ -164,7 +174,8 @@ async fn a_proposal_whose_text_the_members_erased_can_go_and_its_evidence_stays(
     let first = node.draft().await.id;
     let entry = table(&node, first, None).await;
     let tape = json!({ "title": "A tape", "marking": { "tier": "official" }, "material": "audio", "links": [first] });
-    let tape = node.records.create_record(&author, RecordKind::Evidence, tape.to_string().as_bytes(), None).await;
+    let tape =
+        node.records.editor.create_record(&author, RecordKind::Evidence, tape.to_string().as_bytes(), None).await;
     let tape = tape.unwrap().id;
     let second = node.draft().await.id;
     node.edit(second, &proposal("A title").replace("DOE, Ada", "ROE, Eve")).await;

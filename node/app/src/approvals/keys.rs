@@ -84,7 +84,7 @@ impl Approvals {
         if records.is_empty() {
             return Ok(Vec::new());
         }
-        let readable = self.records.readable(person, records).await?;
+        let readable = self.records.reader.readable(person, records).await?;
         Ok(readable.into_iter().filter_map(|record| Some((record.id, record.body?.upgraded()))).collect())
     }
 }

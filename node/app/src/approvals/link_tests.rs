@@ -16,7 +16,12 @@ async fn draft(node: &TestNode, name: &str, statement: &str, links: Value) -> Re
         serde_json::from_str(&proposal(name).replace("DOE, Ada", name).replace("The case.", statement)).unwrap();
     json["subject"]["links"] = links;
     json["subject"]["source_records"] = json!([{ "list": "us", "id": name.len().to_string() }]);
-    node.records.create_record(&operator(), RecordKind::Proposal, json.to_string().as_bytes(), None).await.unwrap().id
+    node.records
+        .editor
+        .create_record(&operator(), RecordKind::Proposal, json.to_string().as_bytes(), None)
+        .await
+        .unwrap()
+        .id
 }
 
 fn to_orlo() -> Value {
@@ -48,7 +53,11 @@ async fn a_link_gets_its_number_when_it_is_saved_or_tabled_and_a_set_warns_once_
     let (node, author) = (TestNode::new().await, operator());
     let early = draft(&node, "Milo Vek", "The case.", to_orlo()).await;
     node.approve(
-        node.records.request_share(&author, vec![(early, None)], vec!["DE".parse().unwrap()], None).await.unwrap(),
+        node.records
+            .sharing
+            .request_share(&author, vec![(early, None)], vec!["DE".parse().unwrap()], None)
+            .await
+            .unwrap(),
     )
     .await;
     let orlo = table(&node, draft(&node, "Anna Orlo", "The case.", json!([])).await, None).await;

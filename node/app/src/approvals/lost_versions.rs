@@ -14,24 +14,26 @@ impl Approvals {
         match action {
             Action::Record(RecordAction::Dossier(selection)) => {
                 let exhibits: Vec<RecordId> = selection.exhibits.iter().map(|it| it.record).collect();
-                self.records.lost_versions(&exhibits).await
+                self.records.cautions.lost_versions(&exhibits).await
             }
-            Action::Record(RecordAction::Custody { record, .. }) => self.records.lost_versions(&[*record]).await,
-            Action::Record(RecordAction::Correction(it)) => self.records.lost_versions(&[it.record]).await,
+            Action::Record(RecordAction::Custody { record, .. }) => {
+                self.records.cautions.lost_versions(&[*record]).await
+            }
+            Action::Record(RecordAction::Correction(it)) => self.records.cautions.lost_versions(&[it.record]).await,
             Action::Record(
                 action @ (RecordAction::Share { .. } | RecordAction::Grant { .. } | RecordAction::Reply(_)),
             ) => {
                 let (records, parties) = shared_by(action);
-                let mut found = self.records.lost_versions(&records).await?;
-                found.extend(self.records.last_copies_ended(&records, Some(&parties)).await?);
+                let mut found = self.records.cautions.lost_versions(&records).await?;
+                found.extend(self.records.cautions.last_copies_ended(&records, Some(&parties)).await?);
                 Ok(found)
             }
             Action::Recall(RecallAction::Recall { recall, .. }) => {
-                self.records.last_copies_ended(&[recall.about], None).await
+                self.records.cautions.last_copies_ended(&[recall.about], None).await
             }
             Action::Recall(RecallAction::TakeBack(take_back)) => {
                 let records: Vec<RecordId> = take_back.records.iter().copied().collect();
-                self.records.last_copies_ended(&records, Some(&[take_back.party])).await
+                self.records.cautions.last_copies_ended(&records, Some(&[take_back.party])).await
             }
             _ => Ok(Vec::new()),
         }

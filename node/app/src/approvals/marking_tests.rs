@@ -42,7 +42,7 @@ pub(super) async fn ask(node: &TestNode, asked: Result<ApprovalRequest, AppError
 
 async fn draft(node: &TestNode, marking: &str) -> RecordId {
     let (author, document) = (operator(), marked(marking));
-    node.records.create_record(&author, RecordKind::Proposal, document.as_bytes(), None).await.unwrap().id
+    node.records.editor.create_record(&author, RecordKind::Proposal, document.as_bytes(), None).await.unwrap().id
 }
 
 pub(crate) async fn request_batch(node: &TestNode, ids: &[RecordId]) -> String {
@@ -119,8 +119,8 @@ async fn the_highest_tier_knows_as_little_of_a_hidden_record_as_of_an_absent_one
     let [inside, high, _] = readers();
     node.receive(copy, Some(&marked(TIGER))).await;
     for (record, exists) in [(draft(&node, TIGER).await, true), (copy, true), (proposal_id(member("FR"), 9), false)] {
-        assert_eq!(node.records.may_know(&inside, record).await.unwrap(), exists);
-        assert!(!node.records.may_know(&high, record).await.unwrap());
+        assert_eq!(node.records.visibility.may_know(&inside, record).await.unwrap(), exists);
+        assert!(!node.records.visibility.may_know(&high, record).await.unwrap());
     }
     for (reader, count) in [(inside, 1), (high, 0)] {
         let hidden = node.policies.uncounted(&reader).await.unwrap().unwrap();
@@ -137,13 +137,14 @@ async fn each_version_is_shown_only_to_those_who_are_cleared_for_it() {
     let raised = marked(TIGER);
     let second = node
         .records
+        .editor
         .update_record(&operator(), id, first, raised.as_bytes(), crate::IfShared::EndShares)
         .await
         .unwrap();
 
-    assert!(node.records.show_in_approval(&low, id, first).await.unwrap().is_some());
-    assert_eq!(node.records.show_in_approval(&low, id, second.version).await.unwrap(), None);
-    let refused = node.records.show_document(&low, node.stored(id).await).await;
+    assert!(node.records.reader.show_in_approval(&low, id, first).await.unwrap().is_some());
+    assert_eq!(node.records.reader.show_in_approval(&low, id, second.version).await.unwrap(), None);
+    let refused = node.records.reader.show_document(&low, node.stored(id).await).await;
     assert!(matches!(refused, Err(AppError::NotFound(_))), "{refused:?}");
 }
 

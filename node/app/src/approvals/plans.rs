@@ -14,7 +14,7 @@ use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::onward::GrantRecord;
 use crate::plan::{ActionObstacle, PlanContext, Planned};
-use crate::records::plans::RecordPlan;
+use crate::records::sharing::plans::RecordPlan;
 use crate::rollback_check::restore::LossPlan;
 
 impl Approvals {
@@ -106,7 +106,7 @@ impl Approvals {
     async fn plan_on_records(&self, occasion: PlanContext<'_>, action: &RecordAction) -> Planned<RecordPlan> {
         match action {
             RecordAction::Share { records, parties, until } => {
-                let plan = self.records.plan_share(occasion, records, parties, *until).await?;
+                let plan = self.records.sharing.plan_share(occasion, records, parties, *until).await?;
                 if occasion.is_open() {
                     let ids = records.iter().map(|shared| shared.record).collect();
                     let messages = self.messages_among(occasion.author(), ids).await?;
@@ -123,9 +123,9 @@ impl Approvals {
                 self.dossiers.exhibit_rows(occasion.author(), selection).await.map(|_| RecordPlan::Nothing)
             }
             RecordAction::Custody { record, event, parties, version, salts } => {
-                self.records.plan_handover(occasion, (*record, *version), event, parties, *salts).await
+                self.records.sharing.plan_handover(occasion, (*record, *version), event, parties, *salts).await
             }
-            RecordAction::Correction(correction) => self.records.plan_correction(occasion, correction).await,
+            RecordAction::Correction(correction) => self.records.sharing.plan_correction(occasion, correction).await,
         }
     }
 
@@ -149,7 +149,7 @@ impl Approvals {
             }
             Action::Record(action) => {
                 let plan = self.plan_on_records(occasion, action).await?;
-                self.records.commit(occasion, plan).await.map_err(AppError::unsettled_unless_refused)?;
+                self.records.sharing.commit(occasion, plan).await.map_err(AppError::unsettled_unless_refused)?;
                 // The text is a version of the record now, so the approval needs no copy of it.
                 if let RecordAction::Correction(_) = action {
                     self.store_action_as_shown(view).await?;
@@ -168,7 +168,7 @@ impl Approvals {
             }
             Action::Policy(action) => {
                 self.policies.plan(occasion, action).await?;
-                self.records.cap_hidden_evidence(approver, action).await?;
+                self.records.notes.cap_hidden_evidence(approver, action).await?;
                 self.policies.commit(occasion, action, approver).await.map_err(AppError::unsettled_unless_refused)
             }
             Action::Pins(action) => {
@@ -204,16 +204,18 @@ impl Approvals {
         match action {
             RecordAction::Share { records, parties, until } => {
                 let ids: Vec<RecordId> = records.iter().map(|shared| shared.record).collect();
-                self.records.outcome_of_share(author, &ids, parties, *until).await
+                self.records.sharing.outcome_of_share(author, &ids, parties, *until).await
             }
             RecordAction::Grant { grant, id, .. } => self.onward.outcome_of_grant(author, grant, *id).await,
             RecordAction::Reply(planned) => {
                 let ids: Vec<RecordId> = planned.records.iter().map(|it| it.record).chain([planned.id]).collect();
-                self.records.outcome_of_share(author, &ids, &[planned.reply.about.originator()], None).await
+                self.records.sharing.outcome_of_share(author, &ids, &[planned.reply.about.originator()], None).await
             }
             RecordAction::Dossier(_) => Ok(Outcome::DossierApproved),
-            RecordAction::Custody { record, .. } => self.records.outcome_of_handover(*record).await,
-            RecordAction::Correction(correction) => self.records.outcome_of_correction(author, correction).await,
+            RecordAction::Custody { record, .. } => self.records.sharing.outcome_of_handover(*record).await,
+            RecordAction::Correction(correction) => {
+                self.records.sharing.outcome_of_correction(author, correction).await
+            }
         }
     }
 }

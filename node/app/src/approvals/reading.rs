@@ -16,8 +16,8 @@ use crate::ballots::listed_already::ListedAlready;
 use crate::ballots::proposals::proposal_of;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::records::annulled::releases_records;
-use crate::records::approval_basis::Basis;
+use crate::records::cautions::annulled::releases_records;
+use crate::records::visibility::approval_basis::Basis;
 
 /// A page of approvals ends when its sets have so many items.
 const PAGE_MAX_ITEMS: usize = 20_000;
@@ -30,8 +30,8 @@ impl Approvals {
         approval: Approval,
         depth: Depth,
     ) -> Result<ApprovalView, AppError> {
-        let action = self.records.action_for(person, &approval).await?;
-        let basis = self.records.basis_of(&approval, &action).await?;
+        let action = self.records.visibility.action_for(person, &approval).await?;
+        let basis = self.records.visibility.basis_of(&approval, &action).await?;
         self.view(person, approval, action, basis, depth).await
     }
 
@@ -69,9 +69,9 @@ impl Approvals {
                     self.dossiers.cautions_of_dossier(selection).await?
                 }
                 Action::Record(RecordAction::Correction(correction)) => {
-                    self.records.cautions_of_correction(person, &approval, correction.record).await?
+                    self.records.cautions.cautions_of_correction(person, &approval, correction.record).await?
                 }
-                Action::Record(action) => self.records.cautions_of_share(person, action).await?,
+                Action::Record(action) => self.records.cautions.cautions_of_share(person, action).await?,
                 Action::Recall(RecallAction::Erase(_) | RecallAction::EraseMany(_)) => {
                     let others = self.recalls.remaining_records(person, &action.records()).await?;
                     warnings.markings.extend(others.into_iter().map(|(_, marking)| marking));
@@ -87,13 +87,13 @@ impl Approvals {
                 _ => Vec::new(),
             };
             if let Action::Record(action) = &action {
-                let (conditions, markings) = self.records.conditions_of(person, action).await?;
-                let (terms, of_terms) = self.records.replaced_terms(person, action).await?;
+                let (conditions, markings) = self.records.notes.conditions_of(person, action).await?;
+                let (terms, of_terms) = self.records.cautions.replaced_terms(person, action).await?;
                 warnings.markings = [markings, of_terms].concat();
                 warnings.cautions = [conditions, terms, warnings.cautions].concat();
             }
             let (more, markings) = match &action {
-                Action::Policy(action) => self.records.conditions_of_policy(person, action).await?,
+                Action::Policy(action) => self.records.notes.conditions_of_policy(person, action).await?,
                 _ => self.onward.grants_ended_by(person, &action).await?,
             };
             warnings.cautions.extend(more);
@@ -162,7 +162,7 @@ impl Approvals {
             for approval in found {
                 let position = approval.position;
                 below = Some(position);
-                let action = self.records.action_for(person, &approval).await?;
+                let action = self.records.visibility.action_for(person, &approval).await?;
                 if let Some(id) = about
                     && approval.resource != id
                     && !is_about(&action, id)
@@ -170,7 +170,9 @@ impl Approvals {
                 {
                     continue;
                 }
-                let Some(basis) = self.records.visible_basis(person, &approval, &action).await? else { continue };
+                let Some(basis) = self.records.visibility.visible_basis(person, &approval, &action).await? else {
+                    continue;
+                };
                 let lapse = self.lapse(person, &approval, &action).await?;
                 let view = self.view_in_list(person, Undecided { approval, action, basis, lapse }).await?;
                 items += view.set.as_ref().map_or(0, |set| set.counts.items);
@@ -201,8 +203,8 @@ impl Approvals {
             below = found.get(ROWS_PER_PAGE - 1).map(|last| last.position);
             let is_undecided = |it: &Approval| it.state == ApprovalState::Running || !it.has_expired(now);
             for approval in found.into_iter().filter(is_undecided) {
-                let action = self.records.action_for(person, &approval).await?;
-                if let Some(basis) = self.records.visible_basis(person, &approval, &action).await? {
+                let action = self.records.visibility.action_for(person, &approval).await?;
+                if let Some(basis) = self.records.visibility.visible_basis(person, &approval, &action).await? {
                     let lapse = self.lapse(person, &approval, &action).await?;
                     undecided.push(Undecided { approval, action, basis, lapse });
                 }
@@ -261,8 +263,8 @@ impl Approvals {
     ) -> Result<(Approval, Action, Basis), AppError> {
         let found = self.store.approvals().get(id).await.map_err(InternalError::Store)?;
         let approval = found.ok_or(AppError::NotFound("approval"))?;
-        let action = self.records.action_for(person, &approval).await?;
-        let basis = self.records.visible_basis(person, &approval, &action).await?;
+        let action = self.records.visibility.action_for(person, &approval).await?;
+        let basis = self.records.visibility.visible_basis(person, &approval, &action).await?;
         Ok((approval, action, basis.ok_or(AppError::NotFound("approval"))?))
     }
 

@@ -73,7 +73,7 @@ mod tests {
         let record = node.draft().await.id;
         let share = async |digest: u8| {
             let request = RequestId { text: "request-1".to_owned(), digest: Hex32([digest; 32]) };
-            let ask = node.records.request_share(&author, vec![(record, None)], vec![member("DE")], None);
+            let ask = node.records.sharing.request_share(&author, vec![(record, None)], vec![member("DE")], None);
             node.approvals.once(&author, Some(request), ask).await.map(|view| view.approval.id)
         };
         let (first, second) = tokio::join!(share(1), share(1));

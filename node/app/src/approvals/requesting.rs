@@ -131,7 +131,7 @@ impl Approvals {
             numbers.extend(items.map(|(number, _)| number));
         }
         if (keys.is_empty() && numbers.is_empty())
-            || self.records.visible_basis(person, approval, &action).await?.is_none()
+            || self.records.visibility.visible_basis(person, approval, &action).await?.is_none()
             || self.lapse(person, approval, &action).await?.is_some()
         {
             return Ok(Vec::new());

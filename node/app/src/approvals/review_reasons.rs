@@ -24,7 +24,7 @@ use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::recalls::erasure::{ensure_has_reason, ensure_not_named};
 use crate::records::Position;
-use crate::records::notes::Note;
+use crate::records::notes::stored::Note;
 use crate::records::view::RecordView;
 use crate::review_note::{Examined, ReviewReasons};
 
@@ -99,7 +99,7 @@ impl Approvals {
         let chosen = Marking { compartments, ..Marking::originator_only(tier) };
         let marking = Marking { national: None, ..chosen.combine(&of_evidence) };
         marking.check("marking", &mut violations);
-        self.records.check_marking(&asked.author, &marking, &mut violations);
+        self.records.editor.check_marking(&asked.author, &marking, &mut violations);
         violations.into_result()?;
         Ok(ApprovalRequest { reasons: Some(Box::new(ReviewReasons { marking, text, entries })), ..asked })
     }
@@ -113,7 +113,7 @@ impl Approvals {
         let mut evidence = Vec::new();
         for place in [Position::OWN, Position::RECEIVED] {
             let is_in_use = |record: &RecordView| !record.is_taken_back();
-            evidence.extend(self.records.all_of(author, RecordKind::Evidence, &is_in_use, place).await?);
+            evidence.extend(self.records.reader.all_of(author, RecordKind::Evidence, &is_in_use, place).await?);
         }
         let mut by_link = BTreeMap::<LinkTarget, Vec<&RecordView>>::new();
         for record in &evidence {
@@ -122,7 +122,7 @@ impl Approvals {
         let mut examined = BTreeMap::new();
         let mut marking = Marking::originator_only(Tier::Public);
         for entry in entries {
-            let related = self.records.related(author, &LinkTarget::Entry(entry.clone()), None).await?;
+            let related = self.records.reader.related(author, &LinkTarget::Entry(entry.clone()), None).await?;
             let mut ids = BTreeSet::new();
             let linking = related.targets.iter().filter_map(|target| by_link.get(target)).flatten();
             for record in linking.filter(|record| related.has(record)) {
@@ -147,7 +147,7 @@ impl Approvals {
         person: &SpiffeId,
         approval: &Approval,
     ) -> Result<Option<ReviewReasons>, AppError> {
-        let stored = self.records.notes::<ReviewReasons>(&approval.id, 1).await?.pop();
+        let stored = self.records.notes.notes::<ReviewReasons>(&approval.id, 1).await?.pop();
         let own = self.members.member();
         let Some(mut reasons) =
             stored.filter(|it| self.policies.is_cleared(person, own, &it.marking, approval.created))
@@ -157,7 +157,7 @@ impl Approvals {
         // Evidence may have got a higher marking since.
         for examined in reasons.entries.values_mut() {
             let links: Vec<LinkTarget> = examined.evidence.iter().copied().map(LinkTarget::Record).collect();
-            let hidden = self.records.hidden_among(person, &links).await?;
+            let hidden = self.records.visibility.hidden_among(person, &links).await?;
             examined.evidence.retain(|id| !hidden.contains(&LinkTarget::Record(*id)));
         }
         Ok(Some(reasons))
@@ -189,7 +189,7 @@ impl Approvals {
         let of_case = self.agreed_list.consensus().read(|list| Case::of(list, &CaseId::Entry(entry.clone())).entries);
         let mut ids = BTreeSet::new();
         for entry in &of_case {
-            let reviews = self.records.notes::<ReviewOfEntry>(&entry.to_string(), usize::MAX).await?;
+            let reviews = self.records.notes.notes::<ReviewOfEntry>(&entry.to_string(), usize::MAX).await?;
             ids.extend(reviews.into_iter().map(|review| review.approval));
         }
         let mut views = Vec::new();

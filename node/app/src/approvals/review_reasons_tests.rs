@@ -12,13 +12,14 @@ const REASONS: &str = "The witness Quenzal Orrim has confirmed it.";
 
 async fn listed(node: &TestNode, name: &str) -> EntryId {
     let text = proposal(name).replace("DOE, Ada", name);
-    let draft = node.records.create_record(&operator(), RecordKind::Proposal, text.as_bytes(), None).await.unwrap();
+    let draft =
+        node.records.editor.create_record(&operator(), RecordKind::Proposal, text.as_bytes(), None).await.unwrap();
     table(node, draft.id, None).await
 }
 
 async fn evidence(node: &TestNode, entry: &EntryId, marking: serde_json::Value) -> RecordId {
     let document = json!({"marking": marking, "title": "A tape", "material": "audio", "links": [entry]}).to_string();
-    node.records.create_record(&operator(), RecordKind::Evidence, document.as_bytes(), None).await.unwrap().id
+    node.records.editor.create_record(&operator(), RecordKind::Evidence, document.as_bytes(), None).await.unwrap().id
 }
 
 fn given(tier: Tier) -> Option<NewReviewReasons> {

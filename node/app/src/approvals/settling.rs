@@ -103,8 +103,10 @@ impl Approvals {
         let mut found = Vec::new();
         let unsettled = self.store.approvals().unsettled().await.map_err(InternalError::Store)?;
         for approval in unsettled.into_iter().filter(|it| it.late_effect == Some(LateEffect::Happened)) {
-            let action = self.records.action_for(person, &approval).await?;
-            let Some(basis) = self.records.visible_basis(person, &approval, &action).await? else { continue };
+            let action = self.records.visibility.action_for(person, &approval).await?;
+            let Some(basis) = self.records.visibility.visible_basis(person, &approval, &action).await? else {
+                continue;
+            };
             let commands = match &action {
                 Action::Set(set) => {
                     self.late_items(&approval).await?.into_iter().filter_map(|it| set.item(it).cloned()).collect()

@@ -10,7 +10,7 @@ use comity_store::approvals::Approval;
 use crate::approvals::Approvals;
 use crate::approvals::view::ApprovalView;
 use crate::error::{AppError, InternalError};
-use crate::records::approval_basis::Basis;
+use crate::records::visibility::approval_basis::Basis;
 
 /// An action, or an item of a set, at the moment for which it is shown.
 #[derive(Clone, Copy)]

@@ -27,7 +27,8 @@ use crate::test_node::{TestNode, approver, operator, person};
 /// Asks that a new draft be shared with DE. Returns the record and the id of the approval.
 async fn waiting_share(node: &TestNode) -> (RecordId, String) {
     let record = node.draft().await.id;
-    let asked = node.records.request_share(&operator(), vec![(record, None)], vec![member("DE")], None).await.unwrap();
+    let asked =
+        node.records.sharing.request_share(&operator(), vec![(record, None)], vec![member("DE")], None).await.unwrap();
     (record, node.approvals.ask(asked).await.unwrap().approval.id)
 }
 

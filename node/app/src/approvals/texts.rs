@@ -82,7 +82,7 @@ impl Approvals {
             let Some(last) = page.last() else { return Ok(Searched::Approvals { count }) };
             below = Some(last.position);
             for approval in page {
-                let action = self.records.action_for(person, &approval).await?;
+                let action = self.records.visibility.action_for(person, &approval).await?;
                 if is_wanted(&action)
                     && let Some(candidate) = self.texts_of(person, approval, action).await?
                 {
@@ -100,7 +100,9 @@ impl Approvals {
         mut approval: Approval,
         action: Action,
     ) -> Result<Option<Candidate>, AppError> {
-        let Some(basis) = self.records.visible_basis(person, &approval, &action).await? else { return Ok(None) };
+        let Some(basis) = self.records.visibility.visible_basis(person, &approval, &action).await? else {
+            return Ok(None);
+        };
         let of_dossiers = self.recalls.remove_hidden_dossiers(person, &mut approval, &action).await?;
         let is_review = approval.kind == ApprovalKind::Review;
         let reasons = if is_review { self.readable_reasons(person, &approval).await? } else { None };
@@ -119,7 +121,7 @@ impl Approvals {
         }
         let without_name = self.summary_without_name(&action, &approval.summary).await?;
         if let Some(correction) = action.correction()
-            && let Some(waiting) = self.records.show_waiting(person, &approval, correction).await?
+            && let Some(waiting) = self.records.reader.show_waiting(person, &approval, correction).await?
         {
             candidate.add_json(&waiting.to_json(), Some("request"), None);
         }

@@ -16,7 +16,7 @@ use comity_store::approvals::Approval;
 
 use crate::approvals::ineffective::IneffectiveReason;
 use crate::ballots::Tabled;
-use crate::records::approval_basis::Basis;
+use crate::records::visibility::approval_basis::Basis;
 
 /// A pending or decided approval, with its action.
 #[derive(Debug, Clone)]

@@ -17,7 +17,7 @@ use crate::ballots::entry_cautions::GapsOfEntries;
 use crate::ballots::last_comparison::Comparison;
 use crate::ballots::plans::CommandPlan;
 use crate::error::AppError;
-use crate::records::notes::{ExcludedFromBatch, JoinedByName, LeftOut};
+use crate::records::notes::stored::{ExcludedFromBatch, JoinedByName, LeftOut};
 
 /// The notes on the drafts of a set, by their ids.
 struct DraftNotes {
@@ -85,9 +85,9 @@ impl Ballots {
         let submitted = items.iter().filter(|item| matches!(item.next, Next::Planned(CommandPlan::Submit(_))));
         let drafts = Vec::from_iter(submitted.filter_map(|item| tabled_draft(&item.action)));
         Ok(DraftNotes {
-            struck: self.records.note_of_each(&drafts).await?,
-            joined: self.records.note_of_each(&drafts).await?,
-            left_out: self.records.note_of_each(&drafts).await?,
+            struck: self.record_notes.note_of_each(&drafts).await?,
+            joined: self.record_notes.note_of_each(&drafts).await?,
+            left_out: self.record_notes.note_of_each(&drafts).await?,
         })
     }
 

@@ -30,7 +30,7 @@ impl Ballots {
         for step in ballots.chunks(ROWS_PER_STEP) {
             let found = self.named_ballots(step).await?;
             let proposals: Vec<RecordId> = found.iter().filter_map(|it| it.ballot.as_ref().ok()?.proposal()).collect();
-            let visible = self.records.visible_rows(author, &proposals).await?;
+            let visible = self.record_visibility.visible_rows(author, &proposals).await?;
             for named in found {
                 let withdrawal = match named.ballot {
                     Ok(ballot) => Ok((self.withdrawal_of(&ballot).await?, ballot)),

@@ -14,12 +14,12 @@ use crate::approvals::batch_items::{ItemQuery, ItemView};
 use crate::approvals::link_tests::{adopt, table};
 use crate::approvals::view::BatchDecision;
 use crate::ballots::batch_requests::AskedSet;
-use crate::records::draft_writes::{DraftTarget, DraftWrite, DraftWritten};
+use crate::records::drafting::draft_writes::{DraftTarget, DraftWrite, DraftWritten};
 use crate::test_node::{TestNode, approver, operator, proposal};
 
 async fn tabled(node: &TestNode, name: &str, amends: Option<EntryId>) -> EntryId {
     let document = proposal("A title").replace("DOE, Ada", name);
-    let draft = node.records.create_record(&operator(), RecordKind::Proposal, document.as_bytes(), None).await;
+    let draft = node.records.editor.create_record(&operator(), RecordKind::Proposal, document.as_bytes(), None).await;
     table(node, draft.unwrap().id, amends).await
 }
 
@@ -111,7 +111,8 @@ async fn an_amendment_that_was_made_from_an_earlier_text_is_refused() {
     );
     let target = DraftTarget::New { key: "k".into(), amends: Some((entries[1].clone(), Hex32(sha256(&text)))) };
     let write = DraftWrite { target, document: comity_core::values::canonical::to_vec(&proposal) };
-    let check = async || node.records.save_drafts(&operator(), vec![write.clone()], true).await.unwrap().0.remove(0);
+    let check =
+        async || node.records.editor.save_drafts(&operator(), vec![write.clone()], true).await.unwrap().0.remove(0);
     assert!(matches!(check().await, DraftWritten::Valid));
     tabled(&node, "DAHAN, Karim Omar", Some(entries[1].clone())).await;
     assert!(matches!(check().await, DraftWritten::Refused(error) if error.reason() == Reason::VersionChanged));

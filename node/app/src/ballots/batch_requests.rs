@@ -135,11 +135,11 @@ impl Ballots {
         let (mut items, mut left, mut amended) = (Vec::new(), Vec::new(), BTreeSet::new());
         for step in proposals.chunks(ROWS_PER_STEP) {
             let ids: Vec<RecordId> = step.iter().map(|proposal| proposal.id).collect();
-            let rows = self.records.visible_rows(author, &ids).await?;
+            let rows = self.record_visibility.visible_rows(author, &ids).await?;
             let visible: Vec<RecordId> = rows.keys().copied().collect();
             let mut views = self.store.outbox().views(&visible).await.map_err(InternalError::Store)?;
             let keys: Vec<String> = visible.iter().map(RecordId::to_string).collect();
-            let mut drafted_for = self.records.note_of_each::<Amends>(&keys).await?;
+            let mut drafted_for = self.record_notes.note_of_each::<Amends>(&keys).await?;
             for ProposalToTable { id, expected, amends } in step.iter().cloned() {
                 let Some(row) = rows.get(&id) else {
                     left.push(left_out(&id.to_string(), String::new(), AppError::NotFound(id.kind().as_str()))?);

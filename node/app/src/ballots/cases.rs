@@ -99,7 +99,7 @@ impl Ballots {
     #[boxed]
     pub async fn news(&self, person: &SpiffeId, filter: NewsFilter) -> Result<(Vec<NewsLine>, bool), AppError> {
         let now = comity_system::now();
-        let (mut events, is_incomplete) = self.records.arrivals(person, now).await?;
+        let (mut events, is_incomplete) = self.record_visibility.arrivals(person, now).await?;
         self.consensus.read(|list| {
             news::put_before_ballots(&mut events, list);
             events.extend(news::decisions(list, now));

@@ -25,7 +25,7 @@ use crate::ballots::wording::names_in_wording;
 use crate::ballots::{BallotView, Ballots};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::records::former_entries::FormerEntry;
+use crate::records::cautions::former_entries::FormerEntry;
 
 /// How much of the words from an assessment is quoted.
 const WORDS_MAX_CHARS: usize = 200;
@@ -88,7 +88,7 @@ impl Ballots {
         {
             let entries = [self.merged_into(entry), self.entries_that_name(entry).await?].concat();
             found.extend((!entries.is_empty()).then_some(CautionCode::NameStays { entries }));
-            found.extend(self.records.other_entries(entry).await?);
+            found.extend(self.record_cautions.other_entries(entry).await?);
             found.extend(self.wording_with_name(entry, false).await?);
         }
         if let Motion::Delist { entry, ground } = motion
@@ -96,7 +96,7 @@ impl Ballots {
         {
             let entries = self.merged_into(entry);
             found.extend((!entries.is_empty()).then_some(CautionCode::AnnulsMerged { entries }));
-            found.extend(self.records.other_entries(entry).await?);
+            found.extend(self.record_cautions.other_entries(entry).await?);
             found.extend(self.wording_with_name(entry, true).await?);
         }
         if let Motion::Merge { entry, into } = motion {
@@ -137,7 +137,8 @@ impl Ballots {
             if let CommandAction::Table { proposal, .. } = action
                 && part.is_some_and(|part| !part.translations.is_empty())
             {
-                let mut more = self.records.cautions_of_texts(&[*proposal]).await?.remove(proposal).unwrap_or_default();
+                let mut more =
+                    self.record_cautions.cautions_of_texts(&[*proposal]).await?.remove(proposal).unwrap_or_default();
                 more.retain(|caution| !found.contains(caution));
                 found.extend(more);
             }
@@ -193,7 +194,7 @@ impl Ballots {
         if !commands.iter().any(|(action, _)| is_listing(action)) {
             return Ok(());
         }
-        let erased = self.records.erased_drafts(reader).await?;
+        let erased = self.record_visibility.erased_drafts(reader).await?;
         for ((_, part), found) in commands.iter().zip(found).filter(|((action, _), _)| is_listing(action)) {
             let records = part.iter().flat_map(|part| &part.subject.source_records);
             let markings = records.filter_map(|it| erased.get(&GapId::of_subject(it).to_string())?.marking.clone());
@@ -218,14 +219,14 @@ impl Ballots {
                 withdrawn.insert(*proposal, found);
             }
         }
-        for caution in self.records.lost_versions(&Vec::from_iter(tabled.keys().copied())).await? {
+        for caution in self.record_cautions.lost_versions(&Vec::from_iter(tabled.keys().copied())).await? {
             if let CautionCode::LostVersion { record, .. } = caution
                 && let Some(found) = tabled.get_mut(&record)
             {
                 found.push(caution);
             }
         }
-        for caution in self.records.last_copies_ended(&Vec::from_iter(withdrawn.keys().copied()), None).await? {
+        for caution in self.record_cautions.last_copies_ended(&Vec::from_iter(withdrawn.keys().copied()), None).await? {
             if let Some(found) = caution.last_copy().and_then(|(record, _)| withdrawn.get_mut(&record)) {
                 found.push(caution);
             }
@@ -308,7 +309,7 @@ impl Ballots {
                 listed.push(vec![Profile::of_part(record(&format!("item-{at}"), at.to_string())?, part)]);
             }
         }
-        let mut former = self.records.former_entries(reader, listed, Vec::new()).await?.into_iter();
+        let mut former = self.record_cautions.former_entries(reader, listed, Vec::new()).await?.into_iter();
         let mut found = vec![Vec::new(); motions.len()];
         for (motion, found) in motions.iter().zip(&mut found) {
             if let Some((Motion::List { .. }, _)) = motion

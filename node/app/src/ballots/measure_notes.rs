@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::ballots::Ballots;
 use crate::error::AppError;
-use crate::records::notes::Note;
+use crate::records::notes::stored::Note;
 
 /// How many attempts to replace one measure are read.
 const ATTEMPTS_MAX: usize = 1_000;
@@ -43,7 +43,7 @@ impl Note for Replacement {
 impl Ballots {
     pub(crate) async fn typed_date(&self, action: &CommandAction) -> Result<Option<CautionCode>, AppError> {
         let CommandAction::AttachMeasure { measure, command_id, .. } = action else { return Ok(None) };
-        let note = self.records.notes::<TypedDate>(&command_id.to_string(), 1).await?.pop();
+        let note = self.record_notes.notes::<TypedDate>(&command_id.to_string(), 1).await?.pop();
         Ok(note.map(|TypedDate { listed }| CautionCode::TypedDate { from: measure.from, listed }))
     }
 
@@ -61,7 +61,7 @@ impl Ballots {
 
     /// The newest first.
     pub(crate) async fn replacements(&self, wrong: &MeasureId) -> Result<Vec<Replacement>, AppError> {
-        self.records.notes(wrong.as_str(), ATTEMPTS_MAX).await
+        self.record_notes.notes(wrong.as_str(), ATTEMPTS_MAX).await
     }
 
     /// INVARIANT: a correction ends a measure only after its replacement is attached, so that the entry is never without one.

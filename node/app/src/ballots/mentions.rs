@@ -16,7 +16,7 @@ use crate::ballots::Ballots;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
-use crate::records::notes::Note;
+use crate::records::notes::stored::Note;
 
 const TEXTS_PER_STEP: usize = 200;
 const NOTES_MAX: usize = 10_000;
@@ -79,7 +79,7 @@ impl Ballots {
             note.passages.insert(id, passages);
         }
         let notes = Vec::from_iter((!note.passages.is_empty()).then_some((StillNamed::KIND.as_str(), note)));
-        self.records.add_notes(&self.members.node_id()?, notes).await
+        self.record_notes.add_notes(&self.members.node_id()?, notes).await
     }
 
     /// The listed entries that still name the subjects of annulled ones, each with those. That ends when the name is
@@ -91,7 +91,7 @@ impl Ballots {
     #[boxed]
     pub async fn naming_annulled(&self, only_own: bool) -> Result<BTreeMap<EntryId, BTreeSet<EntryId>>, AppError> {
         let mut found: BTreeMap<_, BTreeSet<_>> = BTreeMap::new();
-        for note in self.records.notes::<StillNamed>(StillNamed::KIND.as_str(), NOTES_MAX).await? {
+        for note in self.record_notes.notes::<StillNamed>(StillNamed::KIND.as_str(), NOTES_MAX).await? {
             let annulled = note.annulled.clone();
             let since = note.since;
             for (id, named) in note.into_entries() {
@@ -121,7 +121,7 @@ impl Ballots {
     /// and for which it could table the erasure now.
     pub(crate) async fn named_annulled_before(&self) -> Result<BTreeSet<(EntryId, usize)>, AppError> {
         let mut found = BTreeSet::new();
-        for note in self.records.notes::<StillNamed>(StillNamed::KIND.as_str(), NOTES_MAX).await? {
+        for note in self.record_notes.notes::<StillNamed>(StillNamed::KIND.as_str(), NOTES_MAX).await? {
             for (id, named) in note.into_entries() {
                 let texts = self.consensus.read(|list| {
                     list.entry(&id).filter(|entry| entry.proposer == self.members.member())?;

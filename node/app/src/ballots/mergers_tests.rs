@@ -20,7 +20,12 @@ async fn draft(node: &TestNode, names: &[&str]) -> RecordId {
         let full = names[weak].trim_end_matches('?');
         json["subject"]["names"][weak] = json!({ "full": full, "kind": "alias", "quality": "weak" });
     }
-    node.records.create_record(&operator(), RecordKind::Proposal, json.to_string().as_bytes(), None).await.unwrap().id
+    node.records
+        .editor
+        .create_record(&operator(), RecordKind::Proposal, json.to_string().as_bytes(), None)
+        .await
+        .unwrap()
+        .id
 }
 
 async fn listed(node: &TestNode, names: &[&str]) -> EntryId {

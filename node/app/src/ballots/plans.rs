@@ -124,13 +124,13 @@ impl Ballots {
         version: VersionId,
         amends: Option<&EntryId>,
     ) -> Planned<()> {
-        self.records.ensure_version_may_leave(row, version)?;
+        self.record_sharing.ensure_version_may_leave(row, version)?;
         let proposal = proposal_of(row)?;
         self.check_new_ballot(row.id, amends)?;
-        self.records.ensure_no_waiting_correction(row).await?;
+        self.record_sharing.ensure_no_waiting_correction(row).await?;
         let part = proposal.public_part();
         part.check_case().map_err(AppError::from)?;
-        if let Some(needed) = self.records.lacking_rules(&part) {
+        if let Some(needed) = self.record_cautions.lacking_rules(&part) {
             let what = "a text with dates of links, roles, attributions, events or languages";
             let in_force = self.consensus.read(|list| list.rules_version());
             return Err(Refusal::RulesTooOld { what, needed, in_force }.into());
@@ -151,7 +151,7 @@ impl Ballots {
     /// What an entry has gained and lost since a proposal to amend it was drafted.
     pub(crate) async fn outdated_base(&self, id: RecordId, amends: &EntryId) -> Result<Option<CautionCode>, AppError> {
         let is_of_entry = |it: &CautionCode| matches!(it, CautionCode::AmendedSince { entry, .. } if entry == amends);
-        Ok(self.records.amended_since(id).await?.filter(is_of_entry))
+        Ok(self.record_editor.amended_since(id).await?.filter(is_of_entry))
     }
 
     /// Looks for a command in the log. A tabling is not built again for that, because its proposal may have changed.

@@ -33,7 +33,7 @@ impl Ballots {
     }
 
     pub(super) fn check_new_ballot(&self, proposal: RecordId, amends: Option<&EntryId>) -> Result<(), AppError> {
-        if let Some(ballot) = self.records.ballot_of(proposal) {
+        if let Some(ballot) = self.record_reader.ballot_of(proposal) {
             return Err(Refusal::AlreadyTabled(ballot).into());
         }
         self.check_motion(&motion_of(proposal, amends.cloned()))

@@ -11,7 +11,7 @@ use crate::ballots::proposals::proposal_of;
 use crate::boxed::boxed;
 use crate::error::AppError;
 use crate::fresh;
-use crate::records::notes::Base;
+use crate::records::notes::stored::Base;
 
 /// In a summary, this comes before the names of other entries and ballots.
 pub(crate) const LISTED_ALREADY: &str = ". The subject seems to be listed or tabled already: see ";
@@ -31,7 +31,7 @@ impl Ballots {
         expected: Option<VersionId>,
         amends: Option<EntryId>,
     ) -> Result<ApprovalRequest, AppError> {
-        let row = self.records.current(author, id, expected).await?;
+        let row = self.record_visibility.current(author, id, expected).await?;
         let amends = self.entry_to_amend(id, amends).await?;
         let row = self.ready_to_table(author, row, amends.clone()).await?;
         let proposal = proposal_of(&row)?;
@@ -64,15 +64,15 @@ impl Ballots {
         expected: Option<VersionId>,
         amends: Option<EntryId>,
     ) -> Result<(), AppError> {
-        let row = self.records.current(author, id, expected).await?;
+        let row = self.record_visibility.current(author, id, expected).await?;
         let Some(entry) = self.entry_to_amend(id, amends).await? else { return Ok(()) };
         self.check_tabling(&row, row.version, Some(&entry)).await?;
-        self.records.note_base(author, id, &entry).await
+        self.record_editor.note_base(author, id, &entry).await
     }
 
     /// The entry that the request names, or else the one that the proposal was drafted to amend.
     async fn entry_to_amend(&self, id: RecordId, named: Option<EntryId>) -> Result<Option<EntryId>, AppError> {
-        if named.is_some() { Ok(named) } else { self.records.amended(id).await }
+        if named.is_some() { Ok(named) } else { self.record_editor.amended(id).await }
     }
 
     /// Plans the tabling of a proposal, and returns the proposal with the numbers of its links' entries.
@@ -88,15 +88,15 @@ impl Ballots {
         row.expect_no_tabling(None)?;
         // Without a known base, the approval is checked against the text of the request.
         if let Some(entry) = &amends
-            && self.records.note::<Base>(row.id).await?.is_none_or(|base| base.entry != *entry)
+            && self.record_notes.note::<Base>(row.id).await?.is_none_or(|base| base.entry != *entry)
         {
-            self.records.note_base(author, row.id, entry).await?;
+            self.record_editor.note_base(author, row.id, entry).await?;
         }
         let subject = &proposal_of(&row)?.subject;
         if subject.links.is_empty() {
             return Ok(row);
         }
         self.agreed_list.network().await?.check(subject, amends.as_ref())?;
-        self.records.with_numbered_links(author, row).await
+        self.record_editor.with_numbered_links(author, row).await
     }
 }

@@ -14,7 +14,7 @@ async fn a_proposal_is_tabled_once_and_listed_by_an_approved_vote() {
     let again = node.ballots.request_tabling(&author, id, None, None).await;
     assert!(matches!(again, Err(AppError::Refused(Refusal::AlreadyTabled(_)))), "{again:?}");
 
-    let ballot = node.records.ballot_of(id).unwrap().to_string();
+    let ballot = node.records.reader.ballot_of(id).unwrap().to_string();
     let vote = node.ballots.request_vote(&author, &ballot, Choice::Yes, None, false).await.unwrap();
     assert!(node.agreed_list.entries(None, false, 10).await.unwrap().is_empty());
     node.approve(vote).await;
@@ -31,6 +31,7 @@ async fn a_proposal_that_was_edited_after_the_request_is_not_tabled() {
     let asked = node.ballots.request_tabling(&author, draft.id, None, None).await.unwrap();
     let approval = node.approvals.ask(asked).await.unwrap().approval.id;
     node.records
+        .editor
         .update_record(&author, draft.id, draft.version, proposal("Edited").as_bytes(), crate::IfShared::EndShares)
         .await
         .unwrap();
@@ -43,7 +44,7 @@ async fn a_proposal_that_was_edited_after_the_request_is_not_tabled() {
 async fn a_proposal_without_a_chemical_weapons_case_cannot_be_tabled() {
     let (node, author) = (TestNode::new().await, operator());
     let text = proposal("No case").replace(r#","involvement":["uses"]"#, "");
-    let id = node.records.create_record(&author, RecordKind::Proposal, text.as_bytes(), None).await.unwrap().id;
+    let id = node.records.editor.create_record(&author, RecordKind::Proposal, text.as_bytes(), None).await.unwrap().id;
     let refused = node.ballots.request_tabling(&author, id, None, None).await.unwrap_err();
     assert!(refused.to_string().contains("no chemical-weapons case"), "{refused}");
 }

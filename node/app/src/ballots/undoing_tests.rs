@@ -34,7 +34,12 @@ fn document(names: &[&str], record: Option<&str>) -> Vec<u8> {
 }
 
 pub(super) async fn draft(node: &TestNode, names: &[&str], record: Option<&str>) -> RecordId {
-    node.records.create_record(&operator(), RecordKind::Proposal, &document(names, record), None).await.unwrap().id
+    node.records
+        .editor
+        .create_record(&operator(), RecordKind::Proposal, &document(names, record), None)
+        .await
+        .unwrap()
+        .id
 }
 
 async fn listed(node: &TestNode, names: &[&str], record: Option<&str>) -> EntryId {
@@ -217,8 +222,8 @@ async fn an_annulled_subject_is_noticed_in_a_draft_a_gap_a_ballot_and_the_search
 
     let again = draft(&node, &["Tolan VERIK"], None).await;
     let other = draft(&node, &["RASHKO, Abu"], None).await;
-    let shown = node.records.record(&operator(), again).await.unwrap();
-    assert_eq!(node.records.cautions(&shown).await.unwrap(), std::slice::from_ref(&warning));
+    let shown = node.records.reader.record(&operator(), again).await.unwrap();
+    assert_eq!(node.records.cautions.cautions(&shown).await.unwrap(), std::slice::from_ref(&warning));
     let proposals = [again, other].map(|id| ProposalToTable { id, expected: None, amends: None });
     let mut set = node.ballots.request_tablings(&operator(), proposals.into()).await.unwrap();
     node.ballots.leave_out_annulled(&operator(), &mut set).await.unwrap();
@@ -254,7 +259,7 @@ async fn an_outdated_amendment_is_refused_until_it_is_confirmed_and_what_it_remo
     let (node, author) = (TestNode::with_rules(3).await, operator());
     let entry = listed(&node, &["VERIK"], None).await;
     let text = document(&["VERIK", "HALVESTI"], None);
-    let old = node.records.create_amendment(&author, &text, None, &entry).await.unwrap().id;
+    let old = node.records.editor.create_amendment(&author, &text, None, &entry).await.unwrap().id;
     let ask = async || node.ballots.request_tabling(&author, old, None, None).await;
     let (waiting, cautions) = request(&node, ask().await).await;
     assert_eq!(cautions, []);
@@ -326,17 +331,17 @@ async fn another_spelling_of_an_attack_is_a_caution_as_long_as_a_listed_entry_ha
         let mut text: Value = serde_json::from_slice(&document(&[name], None)).unwrap();
         text["incidents"] = json!([{"date": "2018-04-07", "place": place, "country": "SY"}]);
         let text = text.to_string().into_bytes();
-        node.records.create_record(&operator(), RecordKind::Proposal, &text, None).await.unwrap()
+        node.records.editor.create_record(&operator(), RecordKind::Proposal, &text, None).await.unwrap()
     };
     let entry = table(&node, attacker("VERIK", "Douma").await.id, None).await;
-    assert_eq!(node.records.cautions(&attacker("HALVESTI", "DOUMA").await).await.unwrap(), []);
+    assert_eq!(node.records.cautions.cautions(&attacker("HALVESTI", "DOUMA").await).await.unwrap(), []);
     let odd = attacker("DORANEK", "Duma").await;
-    let cautions = node.records.cautions(&odd).await.unwrap();
+    let cautions = node.records.cautions.cautions(&odd).await.unwrap();
     assert!(cautions[0].to_string().contains("another spelling of “Douma” (2018-04-07, SY)"), "{cautions:?}");
     assert_eq!(request(&node, node.ballots.request_tabling(&operator(), odd.id, None, None).await).await.1, cautions);
 
     delist(&node, &entry, "mistaken_identity").await;
-    assert_eq!(node.records.cautions(&odd).await.unwrap(), []);
+    assert_eq!(node.records.cautions.cautions(&odd).await.unwrap(), []);
 }
 
 #[tokio::test]

@@ -41,7 +41,8 @@ impl Delistings {
         let mut messages = Vec::new();
         for start in [Position::OWN, Position::RECEIVED] {
             // In either form, they have the id of an opinion.
-            let in_force = self.records.all_of(person, RecordKind::Opinion, &|it| !it.is_taken_back(), start).await?;
+            let in_force =
+                self.record_reader.all_of(person, RecordKind::Opinion, &|it| !it.is_taken_back(), start).await?;
             messages.extend(in_force.into_iter().filter_map(Message::of));
         }
         Ok(messages)

@@ -48,7 +48,7 @@ impl Dossiers {
         let exhibits = self.exhibits(person, selection, &enclosures.material).await?;
         // INVARIANT: nothing leaves under a provider's condition that the approver has not seen.
         for record in selection.exhibits.iter().map(|exhibit| exhibit.record).collect::<Vec<_>>() {
-            if self.records.has_new_condition(record, approved).await? {
+            if self.record_notes.has_new_condition(record, approved).await? {
                 let problem = format!("{record} has got a condition since the approval: it must be requested again");
                 return Err(AppError::Precondition { reason: Reason::ApprovalExpired, problem });
             }
@@ -116,7 +116,7 @@ impl Dossiers {
         let mut exhibits = Vec::new();
         let mut enclosed = 0;
         for ((number, chosen), row) in selection.numbered().zip(self.exhibit_rows(person, selection).await?) {
-            let document = self.records.show_document(person, row).await?;
+            let document = self.record_reader.show_document(person, row).await?;
             let mut exhibit = Exhibit::new(selection, number, chosen, &document).map_err(not_made)?;
             if let Some(ending) = material.get(&number)
                 && exhibit.enclose(ending)

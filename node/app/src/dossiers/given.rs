@@ -25,7 +25,7 @@ use crate::dossiers::evidence_changes::{FormerCopy, changes_of_evidence};
 use crate::dossiers::omissions::OmittedRecord;
 use crate::error::{AppError, InternalError};
 use crate::records::ROWS_PER_PAGE;
-use crate::records::notes::Note;
+use crate::records::notes::stored::Note;
 
 /// A note that a dossier was written. Its key is the id of the approval.
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -116,9 +116,9 @@ impl Dossiers {
         let mut views = Vec::new();
         for (approval, selection) in all {
             let action = Action::Record(RecordAction::Dossier(Box::new(selection.clone())));
-            let Some(basis) = self.records.visible_basis(person, &approval, &action).await? else { continue };
+            let Some(basis) = self.record_visibility.visible_basis(person, &approval, &action).await? else { continue };
             let approved = approval.decided.unwrap_or(approval.created);
-            let written = self.records.notes::<Written>(&approval.id, 1).await?.pop();
+            let written = self.record_notes.notes::<Written>(&approval.id, 1).await?.pop();
             let is_given = written.is_some() || self.may_lack_note(approved).await?;
             let mut changes = Vec::new();
             if is_given {
@@ -275,7 +275,7 @@ impl Dossiers {
         list_size: u64,
         ties: &[Tie],
     ) -> Result<(), AppError> {
-        let first = self.records.notes::<Written>(&approval.id, 1).await?.pop();
+        let first = self.record_notes.notes::<Written>(&approval.id, 1).await?.pop();
         if first.is_none() && self.may_lack_note(approval.decided.unwrap_or(at)).await? {
             return Ok(());
         }
@@ -344,7 +344,9 @@ impl Dossiers {
             let to = selection.to.clone();
             let action = RecordAction::Dossier(Box::new(selection)).into();
             let seen = match reader {
-                Some(reader) => self.records.visible_basis(reader, &approval, &action).await?.map(|it| it.marking()),
+                Some(reader) => {
+                    self.record_visibility.visible_basis(reader, &approval, &action).await?.map(|it| it.marking())
+                }
                 None => Some(None),
             };
             for record in exhibits {

@@ -16,7 +16,7 @@ use comity_store::records::markings::MarkedVersion;
 use crate::boxed::boxed;
 use crate::dossiers::Dossiers;
 use crate::error::{AppError, InternalError};
-use crate::records::related::{Related, link_targets};
+use crate::records::reading::related::{Related, link_targets};
 use crate::records::view::RecordView;
 use crate::records::{Position, ROWS_PER_PAGE};
 
@@ -108,7 +108,7 @@ impl Dossiers {
     }
 
     pub(super) async fn other_links(&self, person: &SpiffeId) -> Result<OtherLinks, AppError> {
-        let partners = self.records.all_of(person, RecordKind::Evidence, &|_| true, Position::RECEIVED).await?;
+        let partners = self.record_reader.all_of(person, RecordKind::Evidence, &|_| true, Position::RECEIVED).await?;
         let links: Vec<LinkTarget> = partners.iter().flat_map(RecordView::links).collect();
         let linked: BTreeSet<RecordId> = records_among(&links).collect();
         let linked = linked.into_iter().filter(|id| id.originator() != self.members.member());
@@ -120,7 +120,7 @@ impl Dossiers {
                 arrivals.extend(history.iter().find(is_cleared).map(|first| (id, first.since)));
             }
         }
-        Ok(OtherLinks { partners, arrivals, dropped: self.records.dropped_links(person).await? })
+        Ok(OtherLinks { partners, arrivals, dropped: self.record_notes.dropped_links(person).await? })
     }
 
     /// The evidence that is or was on the entry, or on an incident that such evidence links to, and is no exhibit.
@@ -131,7 +131,7 @@ impl Dossiers {
         requested: Timestamp,
         other: &OtherLinks,
     ) -> Result<Vec<OmittedRecord>, AppError> {
-        let related = self.records.related(person, &LinkTarget::Entry(selection.entry.clone()), None).await?;
+        let related = self.record_reader.related(person, &LinkTarget::Entry(selection.entry.clone()), None).await?;
         let on_entry = self.linking_to(related.targets.iter().cloned().collect()).await?;
         let mut own = self.all_visible(person, on_entry).await?;
         own.retain(|row| related.has_by(row.id, row.document.links()));
@@ -154,7 +154,7 @@ impl Dossiers {
         }
         scope.add_incidents(&Vec::from_iter(selection.records().map(LinkTarget::Record)), false);
         let incidents = Vec::from_iter(scope.incidents.keys().cloned());
-        for hidden in self.records.hidden_among(person, &incidents).await? {
+        for hidden in self.record_visibility.hidden_among(person, &incidents).await? {
             scope.incidents.remove(&hidden);
         }
 
@@ -214,7 +214,7 @@ impl Dossiers {
     async fn all_visible(&self, person: &SpiffeId, ids: BTreeSet<RecordId>) -> Result<Vec<StoredRecord>, AppError> {
         let mut rows = Vec::new();
         for step in Vec::from_iter(ids).chunks(ROWS_PER_PAGE) {
-            rows.extend(self.records.visible_rows(person, step).await?.into_values());
+            rows.extend(self.record_visibility.visible_rows(person, step).await?.into_values());
         }
         Ok(rows)
     }

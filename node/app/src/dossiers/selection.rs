@@ -18,7 +18,7 @@ use crate::dossiers::Dossiers;
 use crate::error::{AppError, InternalError};
 use crate::plan::{ActionObstacle, Planned};
 use crate::records::Position;
-use crate::records::related::Related;
+use crate::records::reading::related::Related;
 use crate::records::view::RecordView;
 
 #[derive(Debug, Clone)]
@@ -46,7 +46,8 @@ impl NewDossier {
         } else if self.add.contains(&row.id) {
             None
         } else {
-            let is_restricted = marking.needs_naming_in_dossier() || dossiers.records.has_condition(row.id).await?;
+            let is_restricted =
+                marking.needs_naming_in_dossier() || dossiers.record_notes.has_condition(row.id).await?;
             is_restricted.then_some(Omission::NotNamed)
         })
     }
@@ -97,7 +98,7 @@ impl Dossiers {
     #[boxed]
     pub async fn request_dossier(&self, author: &SpiffeId, new: NewDossier) -> Result<ApprovalRequest, AppError> {
         self.ensure_dossier_is_possible(&new.entry)?;
-        let mut related = self.records.related(author, &LinkTarget::Entry(new.entry.clone()), None).await?;
+        let mut related = self.record_reader.related(author, &LinkTarget::Entry(new.entry.clone()), None).await?;
         let mut rows = self.candidates(author, &new, &related).await?;
         let mut clearance = Clearance { tier: self.policies.clearance(author).tier, compartments: BTreeSet::new() };
         let mut exhibits = Vec::new();
@@ -148,7 +149,8 @@ impl Dossiers {
         let mut incidents: BTreeSet<RecordId> =
             new.add.iter().copied().filter(|id| id.kind() == RecordKind::Incident).collect();
         let belongs = |view: &RecordView| related.has(view) || new.add.contains(&view.id());
-        for view in self.records.all_of(author, RecordKind::Evidence, &belongs, Position::OWN).await?.into_iter().rev()
+        for view in
+            self.record_reader.all_of(author, RecordKind::Evidence, &belongs, Position::OWN).await?.into_iter().rev()
         {
             if let RecordView::Own(own) = &view {
                 if new.omission(self, &own.row).await?.is_none() {
@@ -158,7 +160,7 @@ impl Dossiers {
             }
         }
         for id in incidents {
-            match self.records.own_row(author, id).await {
+            match self.record_visibility.own_row(author, id).await {
                 Err(AppError::NotFound(_)) => {}
                 row => rows.push(row?),
             }
@@ -172,7 +174,7 @@ impl Dossiers {
             |view: &RecordView| matches!(view, RecordView::Own(own) if own.row.ordinal > 1) && !related.has(view);
         let records = self.store.records();
         let mut rows = Vec::new();
-        for view in self.records.all_of(author, RecordKind::Evidence, &was_edited, Position::OWN).await? {
+        for view in self.record_reader.all_of(author, RecordKind::Evidence, &was_edited, Position::OWN).await? {
             let RecordView::Own(own) = view else { continue };
             for earlier in records.versions(own.row.id).await.map_err(InternalError::Store)? {
                 if let Some(document) =
@@ -209,9 +211,9 @@ impl Dossiers {
         let entry = &selection.entry;
         self.ensure_dossier_is_possible(entry).map_err(|error| ActionObstacle::of_changed(entry, error))?;
         let chosen: Vec<_> = selection.exhibits.iter().map(|it| (it.record, it.version)).collect();
-        let rows = self.records.rows_that_may_leave(&chosen).await?;
+        let rows = self.record_sharing.rows_that_may_leave(&chosen).await?;
         for row in &rows {
-            if !self.records.may_see_own(person, row) {
+            if !self.record_visibility.may_see_own(person, row) {
                 return Err(AppError::NotFound(row.id.kind().as_str()).into());
             }
             self.ensure_may_be_exhibit(row)?;
@@ -224,7 +226,7 @@ impl Dossiers {
         let damaged: Vec<RecordId> = self.store.watch_damaged().borrow().iter().flat_map(|id| id.parse()).collect();
         for id in damaged {
             let is_own_evidence = id.kind() == RecordKind::Evidence && id.originator() == self.members.member();
-            if is_own_evidence && self.records.may_know(author, id).await? {
+            if is_own_evidence && self.record_visibility.may_know(author, id).await? {
                 let problem = format!("{id} is damaged, and may belong in it: your administrator must restore it");
                 return Err(AppError::Precondition { reason: Reason::RecordState, problem });
             }
@@ -234,7 +236,7 @@ impl Dossiers {
 
     /// INVARIANT: a restore brings nothing back into a dossier.
     pub(super) fn ensure_may_be_exhibit(&self, row: &StoredRecord) -> Result<(), AppError> {
-        self.records.ensure_may_leave(row)?;
+        self.record_cautions.ensure_may_leave(row)?;
         // Earlier programs let two people share such a record again.
         if !self.store.records().was_withdrawn(row.id) {
             return Ok(());

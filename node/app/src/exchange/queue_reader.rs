@@ -96,7 +96,7 @@ mod tests {
     }
 
     async fn share(node: &TestNode, id: RecordId) {
-        let asked = node.records.request_share(&operator(), vec![(id, None)], vec![member("DE")], None).await;
+        let asked = node.records.sharing.request_share(&operator(), vec![(id, None)], vec![member("DE")], None).await;
         node.approve(asked.unwrap()).await;
     }
 

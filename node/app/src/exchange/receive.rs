@@ -12,7 +12,7 @@ use comity_store::copies::{CopyError, Progress, ReceivedItem, ReceivedPage};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::exchange::Exchange;
-use crate::records::early_links::{note_early_links_of_copies, numbers_in_page};
+use crate::records::notes::early_links::{note_early_links_of_copies, numbers_in_page};
 
 /// The most copies in one report to their originator.
 const HELD_MAX: usize = view::PAGE_MAX_ITEMS;

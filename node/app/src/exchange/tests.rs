@@ -26,7 +26,7 @@ async fn allow(node: &TestNode, party: &str, actions: &[&str]) {
 /// A new proposal that is shared with DE and CA.
 async fn shared(node: &TestNode) -> RecordId {
     let (id, parties) = (node.draft().await.id, vec![member("DE"), member("CA")]);
-    node.approve(node.records.request_share(&operator(), vec![(id, None)], parties, None).await.unwrap()).await;
+    node.approve(node.records.sharing.request_share(&operator(), vec![(id, None)], parties, None).await.unwrap()).await;
     id
 }
 
@@ -58,14 +58,16 @@ async fn a_page_has_only_shared_records_and_only_the_views_that_the_policy_allow
 #[tokio::test]
 async fn after_an_annulment_earlier_shares_give_no_more_and_the_originator_is_asked_to_recall() {
     let (node, author, parties) = (TestNode::with_rules(3).await, operator(), vec![member("DE"), member("CA")]);
-    let share = async |id, parties| node.records.request_share(&author, vec![(id, None)], parties, None).await.unwrap();
+    let share =
+        async |id, parties| node.records.sharing.request_share(&author, vec![(id, None)], parties, None).await.unwrap();
     allow(&node, "DE", &["discover"]).await;
     let proposal = shared(&node).await;
     let marking = json!({"tier": "confidential", "releasable_to": parties});
     let tape = json!({
         "title": "Tape", "marking": marking, "material": "audio", "sha256": "07".repeat(32), "links": [proposal],
     });
-    let evidence = node.records.create_record(&author, RecordKind::Evidence, tape.to_string().as_bytes(), None).await;
+    let evidence =
+        node.records.editor.create_record(&author, RecordKind::Evidence, tape.to_string().as_bytes(), None).await;
     let evidence = evidence.unwrap().id;
     node.approve(share(evidence, parties).await).await;
     let entry = table(&node, proposal, None).await;
@@ -106,9 +108,11 @@ async fn an_annulment_also_pauses_an_amendment_that_was_only_drafted() {
     let node = TestNode::with_rules(3).await;
     allow(&node, "DE", &["discover"]).await;
     let entry = table(&node, node.draft().await.id, None).await;
-    let draft = node.records.create_amendment(&operator(), proposal("More").as_bytes(), None, &entry).await.unwrap().id;
-    let share =
-        async |party| node.records.request_share(&operator(), vec![(draft, None)], vec![member(party)], None).await;
+    let draft =
+        node.records.editor.create_amendment(&operator(), proposal("More").as_bytes(), None, &entry).await.unwrap().id;
+    let share = async |party| {
+        node.records.sharing.request_share(&operator(), vec![(draft, None)], vec![member(party)], None).await
+    };
     node.approve(share("DE").await.unwrap()).await;
     assert_eq!(first_page(&node, "DE").await, [(1, draft, vec![ViewName::Discover])]);
     delist(&node, &entry, "mistaken_identity").await;
@@ -128,12 +132,16 @@ async fn the_evidence_for_a_drafted_amendment_stays_paused_when_that_is_erased()
     allow(&node, "DE", &["discover"]).await;
     let listing = node.draft().await.id;
     let entry = table(&node, listing, None).await;
-    let draft = node.records.create_amendment(&operator(), proposal("More").as_bytes(), None, &entry).await.unwrap().id;
+    let draft =
+        node.records.editor.create_amendment(&operator(), proposal("More").as_bytes(), None, &entry).await.unwrap().id;
     let marking = json!({"tier": "confidential", "releasable_to": ["DE"]});
     let tape = json!({"title": "Tape", "marking": marking, "material": "audio", "links": [draft]}).to_string();
-    let tape = node.records.create_record(&operator(), RecordKind::Evidence, tape.as_bytes(), None).await.unwrap().id;
-    node.approve(node.records.request_share(&operator(), vec![(tape, None)], vec![member("DE")], None).await.unwrap())
-        .await;
+    let tape =
+        node.records.editor.create_record(&operator(), RecordKind::Evidence, tape.as_bytes(), None).await.unwrap().id;
+    node.approve(
+        node.records.sharing.request_share(&operator(), vec![(tape, None)], vec![member("DE")], None).await.unwrap(),
+    )
+    .await;
     assert_eq!(first_page(&node, "DE").await, [(1, tape, vec![ViewName::Discover])]);
     delist(&node, &entry, "mistaken_identity").await;
     let case = node.recalls.ids_that_lose_their_name(&operator(), draft).await.unwrap();
@@ -164,7 +172,8 @@ async fn what_a_partner_cannot_read_gets_no_number_until_its_upgrade() {
     allow(&node, "DE", &["discover"]).await;
     node.exchange.note_document_version(de, DocumentVersion::FIRST).await.unwrap();
     let (newer, readable) = (shared_refusal(&node).await, shared(&node).await);
-    let preview = node.records.preview_share(&operator(), vec![(newer, None)], vec![de], None).await.unwrap().reached;
+    let preview =
+        node.records.sharing.preview_share(&operator(), vec![(newer, None)], vec![de], None).await.unwrap().reached;
     let (needed, supported) = (DocumentVersion::SECOND, DocumentVersion::FIRST);
     assert_eq!(
         preview,
@@ -191,7 +200,8 @@ async fn a_policy_for_opinions_decides_a_refusal_to_delist() {
         let text =
             format!(r#"permit(principal, action, resource) when {{ resource.kind {operator_in_cedar} "opinion" }};"#);
         node.approve(node.policies.request_policy(&policy_officer(), de, text, None).await.unwrap()).await;
-        let preview = node.records.preview_share(&operator(), vec![(id, None)], vec![de], None).await.unwrap().reached;
+        let preview =
+            node.records.sharing.preview_share(&operator(), vec![(id, None)], vec![de], None).await.unwrap().reached;
         assert_eq!(preview[0].sees.is_some(), is_allowed);
     }
 }
@@ -217,6 +227,6 @@ async fn an_item_that_did_not_arrive_is_decided_again_and_keeps_its_number() {
     for _ in 0..2 {
         assert_eq!(first_page(&node, "DE").await, [(1, id, vec![ViewName::Discover])]);
     }
-    node.records.withdraw_record(&operator(), id, None).await.unwrap();
+    node.records.editor.withdraw_record(&operator(), id, None).await.unwrap();
     assert_eq!(first_page(&node, "DE").await, [(1, id, Vec::<ViewName>::new())]);
 }

@@ -16,8 +16,8 @@ use crate::fresh;
 use crate::inquiries::{Inquiries, InquiryState};
 use crate::plan::{ActionObstacle, PlanContext, Planned};
 use crate::policies::releases::{Inactive, Proposed};
-use crate::records::plans::RecordPlan;
-use crate::records::sharing::ensure_use_allowed;
+use crate::records::sharing::plans::RecordPlan;
+use crate::records::sharing::requests::ensure_use_allowed;
 
 const RECORDS_MAX: usize = 500;
 
@@ -44,7 +44,7 @@ impl Inquiries {
         if records.len() > RECORDS_MAX {
             return Err(Violations::one("records", FieldProblem::TooMany { max: RECORDS_MAX }).into());
         }
-        let mut marking = answer_marking(about, &self.records.marking_of(author, about).await?);
+        let mut marking = answer_marking(about, &self.record_reader.marking_of(author, about).await?);
         // The asker's national wording may mean a higher tier, and in this member's record it would not.
         marking.tier = self.policies.equivalences.tier(asker, &marking, comity_system::now());
         let about_version = expected.unwrap_or(copy.version());
@@ -62,7 +62,8 @@ impl Inquiries {
                 let problem = format!("{record}: expected a proposal, an incident or an evidence reference");
                 return Err(Violations::one("records", Cause::RecordKind.explained(problem)).into());
             }
-            let own = self.records.own(author, self.records.current(author, record, version).await?).await?;
+            let own =
+                self.record_reader.own(author, self.record_visibility.current(author, record, version).await?).await?;
             ensure_use_allowed(record, own.row.document.marking(), Some(inquiry.intended_use))?;
             let part = if own.is_seen_by(asker) { &mut planned.shared_before } else { &mut planned.records };
             part.push(SharedVersion { record, version: own.row.version });
@@ -82,7 +83,7 @@ impl Inquiries {
             return Ok(RecordPlan::Nothing);
         }
         let all: Vec<_> = planned.all_records().map(|shared| (shared.record, shared.version)).collect();
-        let rows = self.records.rows_that_may_leave(&all).await?;
+        let rows = self.record_sharing.rows_that_may_leave(&all).await?;
         self.ensure_reply_is_owed(occasion.author(), &planned.reply).await?;
         let at = comity_system::now();
         let share = NewShare {
@@ -91,7 +92,7 @@ impl Inquiries {
             terms: StoredShare::PLAIN,
             at,
         };
-        self.records.ensure_no_later_decision(occasion, &share).await?;
+        self.record_sharing.ensure_no_later_decision(occasion, &share).await?;
         self.ensure_records_reach_asker(occasion, planned, rows).await?;
         let document = Document::InquiryReply(planned.reply.clone());
         let new = NewRecord { id, version, document, author: occasion.author().clone(), at, salts, request_id: None };
@@ -122,12 +123,13 @@ impl Inquiries {
         let asker = planned.reply.about.originator();
         let reader = occasion.reader();
         let new: Vec<RecordId> = planned.records.iter().map(|shared| shared.record).collect();
-        if let Some(hidden) = rows.iter().find(|row| !self.records.may_see_own(occasion.author(), row)) {
+        if let Some(hidden) = rows.iter().find(|row| !self.record_visibility.may_see_own(occasion.author(), row)) {
             return Err(AppError::NotFound(hidden.id.kind().as_str()));
         }
         let (given, before): (Vec<_>, Vec<_>) = rows.into_iter().partition(|row| new.contains(&row.id));
         given.iter().try_for_each(|row| ensure_no_terms(row, asker))?;
-        if let Some(ended) = self.records.own_all(reader, before).await?.iter().find(|own| !own.is_seen_by(asker)) {
+        if let Some(ended) = self.record_reader.own_all(reader, before).await?.iter().find(|own| !own.is_seen_by(asker))
+        {
             return Err(unseen(asker, ended.row.id, "its earlier access has ended"));
         }
         let proposed = Proposed::Share(Share::PLAIN);

@@ -41,7 +41,7 @@ impl OfficialLists {
                 last.insert(stored.matter, (stored.position, Dismissal { note, author: stored.author, at: stored.at }));
             }
         }
-        for (id, erased) in self.records.erased_drafts(person).await? {
+        for (id, erased) in self.record_visibility.erased_drafts(person).await? {
             if last.get(&id).is_none_or(|(position, _)| *position < erased.position) {
                 // The draft and its author are erased, so neither is named.
                 let because = "two people have decided that it is not to be drafted".to_owned();

@@ -144,7 +144,7 @@ pub(super) fn official() -> Marking {
 
 async fn store_draft(node: &TestNode, part: PublicPart) -> RecordId {
     let document = canonical::to_vec(&Proposal::of_text(part, official()));
-    node.records.create_record(&operator(), RecordKind::Proposal, &document, None).await.unwrap().id
+    node.records.editor.create_record(&operator(), RecordKind::Proposal, &document, None).await.unwrap().id
 }
 
 pub(super) async fn table_text(node: &TestNode, part: PublicPart, amends: Option<EntryId>) -> EntryId {

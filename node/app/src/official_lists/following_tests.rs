@@ -67,7 +67,7 @@ async fn list_subject(node: &TestNode, subject: Value) -> EntryId {
     let mut document: Value = serde_json::from_str(&proposal("A title")).unwrap();
     document["subject"] = subject;
     let document = document.to_string();
-    let draft = node.records.create_record(&operator(), RecordKind::Proposal, document.as_bytes(), None).await;
+    let draft = node.records.editor.create_record(&operator(), RecordKind::Proposal, document.as_bytes(), None).await;
     table(node, draft.unwrap().id, None).await
 }
 

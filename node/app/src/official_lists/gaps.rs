@@ -132,7 +132,7 @@ impl OfficialLists {
         };
         let missing: Vec<&mut Gap> = gaps.iter_mut().filter(|gap| gap.kind == GapKind::MissingEntry).collect();
         let profiles = missing.iter().map(|gap| profiles_of(gap).to_vec()).collect();
-        let former = self.records.former_entries(person, profiles, subjects.decisions.clone()).await?;
+        let former = self.record_cautions.former_entries(person, profiles, subjects.decisions.clone()).await?;
         for (gap, former) in missing.into_iter().zip(former).filter_map(|(gap, former)| Some((gap, former?))) {
             gap.delist(&former.delisting, &former.records, profiles_of(gap));
         }

@@ -67,7 +67,7 @@ impl OfficialLists {
                 Drafted::Measure { is_from_typed: listed.is_typed(measure.from), measure: Box::new(measure), approval };
             done.drafts.push(GapDraft { gaps: vec![gap.id], subject, entry: Some(entry), what });
         }
-        self.records.add_notes(author, typed).await?;
+        self.record_notes.add_notes(author, typed).await?;
         done.approval = match items.as_slice() {
             _ if together.is_none() => None,
             [] => None,

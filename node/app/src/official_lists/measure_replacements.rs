@@ -168,7 +168,7 @@ impl OfficialLists {
                 what,
             });
         }
-        self.records.add_notes(author, typed).await?;
+        self.record_notes.add_notes(author, typed).await?;
         let ends = self.ends_of(author, replaced).await?;
         (done.approval, done.ending) =
             (self.request_if_any(author, attached).await?, self.request_if_any(author, ends).await?);
@@ -202,7 +202,7 @@ impl OfficialLists {
             notes.push((wrong.clone(), Replacement { by, ended_by: command_id }));
             ends.push(CommandAction::EndMeasure { entry, measure: wrong, ended, command_id });
         }
-        self.records.add_notes(author, notes).await?;
+        self.record_notes.add_notes(author, notes).await?;
         Ok(ends)
     }
 

@@ -60,7 +60,7 @@ impl OfficialLists {
         for ids in tabled.chunks(STEP_ROWS).chain([&[][..]]) {
             let mut token = Some(String::new());
             while let Some(from) = token {
-                let (drafts, next) = self.records.drafts(person, ids, &from, STEP_ROWS).await?;
+                let (drafts, next) = self.record_reader.drafts(person, ids, &from, STEP_ROWS).await?;
                 for draft in drafts {
                     if let Some(Document::Proposal(proposal)) = draft.own_document() {
                         look_at(LinkTarget::Record(draft.id), &proposal.subject);

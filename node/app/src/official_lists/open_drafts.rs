@@ -98,7 +98,7 @@ impl OfficialLists {
         });
         let mut undecided = BTreeSet::new();
         for ids in ids.chunks(STEP_ROWS) {
-            let rows = self.records.visible_rows(person, ids).await?.into_values();
+            let rows = self.record_visibility.visible_rows(person, ids).await?.into_values();
             let rows = rows.filter(|row| match row.state {
                 RecordState::Withdrawn => false,
                 RecordState::Draft | RecordState::Shared | RecordState::Tabled => row.recalled.is_none(),

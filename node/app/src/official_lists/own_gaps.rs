@@ -125,8 +125,14 @@ impl OfficialLists {
 
     async fn known_to(&self, person: &SpiffeId) -> Result<KnownToPerson, AppError> {
         Ok(KnownToPerson {
-            annulled_proposals: self.records.annulled_proposals(person).await?,
-            erased_drafts: self.records.erased_drafts(person).await?.values().map(|draft| draft.position).collect(),
+            annulled_proposals: self.record_cautions.annulled_proposals(person).await?,
+            erased_drafts: self
+                .record_visibility
+                .erased_drafts(person)
+                .await?
+                .values()
+                .map(|draft| draft.position)
+                .collect(),
         })
     }
 

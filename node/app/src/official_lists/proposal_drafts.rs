@@ -20,7 +20,7 @@ use crate::official_lists::gaps::SurveyResult;
 use crate::official_lists::notes::new_note;
 use crate::official_lists::open_drafts::{KIND, StoredDraft};
 use crate::policies::annulled::Amends;
-use crate::records::notes::{Base, JoinedByName};
+use crate::records::notes::stored::{Base, JoinedByName};
 
 impl OfficialLists {
     /// Drafts at most `max` proposals for missing entries and details, and adds the result to `done`.
@@ -34,7 +34,7 @@ impl OfficialLists {
         done: &mut GapDrafts,
     ) -> Result<(), AppError> {
         let mut violations = Violations::default();
-        self.records.check_marking(author, marking, &mut violations);
+        self.record_editor.check_marking(author, marking, &mut violations);
         violations.within("document").into_result()?;
         let gaps = &with_corrections(&surveyed.report.gaps, gaps);
         let (left_out, network) = (details_left_out(surveyed, gaps), self.agreed_list.network().await?);
@@ -60,7 +60,7 @@ impl OfficialLists {
                 tracing::warn!(gap = %gap.id, "the draft for a gap is invalid, and is not stored");
                 continue;
             };
-            let record = self.records.new_record(author, document)?;
+            let record = self.record_editor.new_record(author, document)?;
             let stored = canonical::to_vec(&StoredDraft { draft: record.id.to_string(), amends: gap.entry.clone() });
             notes.extend(ids.iter().map(|id| new_note(KIND, id.to_string(), stored.clone(), author)));
             amendments.extend(gap.entry.clone().map(|entry| (record.id, Amends { entry })));
@@ -74,9 +74,9 @@ impl OfficialLists {
         }
         // INVARIANT: the drafts are stored last. A note without its draft does not count, so after a crash each gap has one draft or none.
         self.store.notes().add(notes, None).await?;
-        self.records.add_notes(author, bases).await?;
-        self.records.add_notes(author, amendments).await?;
-        self.records.add_notes(author, joined).await?;
+        self.record_notes.add_notes(author, bases).await?;
+        self.record_notes.add_notes(author, amendments).await?;
+        self.record_notes.add_notes(author, joined).await?;
         Ok(self.store.records().create_all(records).await?)
     }
 

@@ -54,7 +54,7 @@ impl OnwardReleases {
             let rows = self.store.records().list(Some(RecordKind::Grant), below, ROWS_PER_PAGE).await;
             let rows = rows.map_err(InternalError::Store)?;
             below = rows.get(ROWS_PER_PAGE - 1).map(|last| last.position);
-            for row in rows.iter().filter(|row| self.records.may_see_own(person, row)) {
+            for row in rows.iter().filter(|row| self.record_visibility.may_see_own(person, row)) {
                 let Document::Grant(grant) = &row.document else { continue };
                 let is_wanted = records.contains(&grant.about) && party.is_none_or(|party| party == grant.to);
                 if is_wanted && grant.decision == GrantDecision::Granted {

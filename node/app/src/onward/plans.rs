@@ -10,7 +10,7 @@ use crate::error::{AppError, InternalError};
 use crate::onward::{GrantRecord, OnwardReleases};
 use crate::plan::{ActionObstacle, PlanContext, Planned};
 use crate::policies::terms::share_of;
-use crate::records::plans::RecordPlan;
+use crate::records::sharing::plans::RecordPlan;
 
 impl OnwardReleases {
     /// `released` is the version of the record that the grant is about.
@@ -25,11 +25,11 @@ impl OnwardReleases {
         if is_stored && occasion.is_open() {
             return Ok(RecordPlan::Nothing);
         }
-        let row = self.records.stored_row(grant.about).await?;
+        let row = self.record_sharing.stored_row(grant.about).await?;
         let answers = self.store.records().about(grant.request.unwrap_or(row.id)).await;
         let answers = answers.map_err(InternalError::Store)?;
         let of_record = match grant.decision {
-            GrantDecision::Granted => self.records.ensure_version_may_leave(&row, released).err(),
+            GrantDecision::Granted => self.record_sharing.ensure_version_may_leave(&row, released).err(),
             // INVARIANT: a refusal, too, has the marking of one version, and a later one may be more secret.
             GrantDecision::Refused => (row.version != released).then(|| ActionObstacle::of_other_version(row.id)),
         };
@@ -67,7 +67,7 @@ impl OnwardReleases {
             terms: StoredShare { until: grant.until, onward },
             at: comity_system::now(),
         };
-        self.records.ensure_no_later_decision(occasion, &share).await?;
+        self.record_sharing.ensure_no_later_decision(occasion, &share).await?;
         if grant.request.is_some_and(|request| request.originator() == grant.to) {
             ensure_is_holder(row, grant.to)?;
         }

@@ -60,7 +60,7 @@ impl OnwardReleases {
     /// Whether this node knows that the receiver of a grant no longer has the record on its terms.
     async fn has_ended(&self, person: &SpiffeId, granted: &OnwardView) -> Result<bool, AppError> {
         let is_for_us = granted.to == self.members.member();
-        match self.records.visible(person, granted.record).await {
+        match self.record_reader.visible(person, granted.record).await {
             Ok(RecordView::Own(own)) => {
                 let share = own.row.shares.get(&granted.to);
                 let grant_in_force = share.and_then(|share| share.onward.as_ref()).map(|onward| onward.grant);
@@ -74,7 +74,7 @@ impl OnwardReleases {
             }
             Err(AppError::NotFound(_)) => {
                 let is_erased = self.store.eraser().is_erased(granted.record).await.map_err(InternalError::Store)?;
-                Ok(is_for_us || (is_erased && self.records.may_know(person, granted.record).await?))
+                Ok(is_for_us || (is_erased && self.record_visibility.may_know(person, granted.record).await?))
             }
             Err(error) => Err(error),
         }
@@ -84,7 +84,7 @@ impl OnwardReleases {
     async fn all(&self, person: &SpiffeId, kind: RecordKind) -> Result<Vec<Listed<ReadBody>>, AppError> {
         let mut all = Vec::new();
         for start in [Position::OWN, Position::RECEIVED] {
-            for record in self.records.all_of(person, kind, &|_| true, start).await? {
+            for record in self.record_reader.all_of(person, kind, &|_| true, start).await? {
                 let place = match &record {
                     RecordView::Own(own) => (false, Reverse(own.row.position)),
                     RecordView::Received(copy) => (true, Reverse(copy.position)),

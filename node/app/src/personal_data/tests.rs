@@ -46,14 +46,15 @@ async fn what_is_above_a_clearance_is_neither_found_nor_counted_even_after_a_dow
     node.approve(node.policies.request_table_of_people(&policy_officer(), people, None).await.unwrap()).await;
     let tape = |title, tier| json!({ "title": title, "marking": { "tier": tier }, "material": "audio" }).to_string();
     let (secret, lower) = (tape("Anna Orlo speaks", "secret"), tape("A tape", "restricted"));
-    let row = node.records.create_record(&senior, RecordKind::Evidence, secret.as_bytes(), None).await.unwrap();
-    node.records.change_conditions(&senior, row.id, ConditionChange::Add("Ask Anna Orlo.".into())).await.unwrap();
+    let row = node.records.editor.create_record(&senior, RecordKind::Evidence, secret.as_bytes(), None).await.unwrap();
+    node.records.notes.change_conditions(&senior, row.id, ConditionChange::Add("Ask Anna Orlo.".into())).await.unwrap();
     let hidden = search(&node, &operator(), "Anna Orlo").await;
     assert_eq!((hidden.found.len(), &hidden.searched[0]), (0, &Searched::OwnRecords { count: 0 }));
     let work = async |who: &SpiffeId| node.named_work(who, NameSearch::new("Orlo").unwrap()).await.unwrap().found.len();
     assert_eq!([work(&operator()).await, work(&senior).await], [0, 1]);
 
     node.records
+        .editor
         .update_record(&senior, row.id, row.version, lower.as_bytes(), crate::IfShared::EndShares)
         .await
         .unwrap();
@@ -72,7 +73,8 @@ async fn a_record_under_the_entry_of_a_subject_is_found_but_not_for_a_name_in_it
     let entry = table(&node, id, None).await;
     let file =
         json!({ "title": "A medical file", "marking": { "tier": "official" }, "material": "audio", "links": [entry] });
-    let file = node.records.create_record(&who, RecordKind::Evidence, file.to_string().as_bytes(), None).await.unwrap();
+    let file =
+        node.records.editor.create_record(&who, RecordKind::Evidence, file.to_string().as_bytes(), None).await.unwrap();
     let has_file = async |name| found(&node, &who, name).await.contains(&"own-record filed_under".to_owned());
     assert!(has_file("Ada Doe").await && !has_file("Anna Orlo").await);
 
@@ -91,7 +93,8 @@ async fn whatever_mentions_the_number_is_found_by_the_name_and_remains_after_an_
     let entry = table(&node, id, None).await;
     let note = json!({ "title": "A note", "marking": { "tier": "official" }, "material": "audio",
         "description": format!("The doctor of {}.", entry.to_string().to_lowercase()) });
-    let note = node.records.create_record(&who, RecordKind::Evidence, note.to_string().as_bytes(), None).await.unwrap();
+    let note =
+        node.records.editor.create_record(&who, RecordKind::Evidence, note.to_string().as_bytes(), None).await.unwrap();
     let review = node.ballots.request_review(&who, entry.clone()).await.unwrap();
     let review = node.approvals.ask(review).await.unwrap().approval.id;
     let ids: Vec<String> = search(&node, &who, "Ada Doe").await.found.into_iter().map(|it| it.id).collect();
@@ -128,7 +131,7 @@ async fn a_closed_copy_and_an_approval_are_found_only_within_the_clearance_and_w
     node.approve(node.recalls.request_retention(&senior, copy, Some("Anna Orlo sues.".into())).await.unwrap()).await;
     let marking = json!({ "tier": "confidential" });
     let file = json!({ "title": "A bank file", "marking": marking, "material": "audio", "links": [copy] });
-    node.records.create_record(&senior, RecordKind::Evidence, file.to_string().as_bytes(), None).await.unwrap();
+    node.records.editor.create_record(&senior, RecordKind::Evidence, file.to_string().as_bytes(), None).await.unwrap();
     node.receive(copy, None).await;
 
     assert_eq!(
@@ -156,9 +159,10 @@ async fn either_name_or_number_of_a_merger_finds_the_whole_case_and_so_does_an_e
     let motion = json!({ "merge": { "entry": goes, "into": stays } }).to_string();
     adopt(&node, node.ballots.request_motion(&who, motion.as_bytes(), "One person.".into()).await.unwrap()).await;
     let renamed = proposal("An amendment").replace("DOE, Ada", "VERIK, Tolan");
-    let drafted = node.records.create_amendment(&who, renamed.as_bytes(), None, &stays).await.unwrap().id;
+    let drafted = node.records.editor.create_amendment(&who, renamed.as_bytes(), None, &stays).await.unwrap().id;
     let file = json!({ "title": "A file", "marking": { "tier": "official" }, "material": "audio", "links": [drafted] });
-    let file = node.records.create_record(&who, RecordKind::Evidence, file.to_string().as_bytes(), None).await.unwrap();
+    let file =
+        node.records.editor.create_record(&who, RecordKind::Evidence, file.to_string().as_bytes(), None).await.unwrap();
     for name in ["Ada Doe", "Anna Orlo", &stays.to_string(), &goes.to_string().to_lowercase()] {
         let ids: Vec<String> = search(&node, &who, name).await.found.into_iter().map(|it| it.id).collect();
         for id in [stays.to_string(), goes.to_string(), first.to_string(), second.to_string(), drafted.to_string()] {

@@ -23,7 +23,7 @@ impl Node {
         let mut all = self.open_subjects().await?;
         for kind in [RecordKind::Proposal, RecordKind::Incident, RecordKind::Evidence] {
             for position in [Position::OWN, Position::RECEIVED] {
-                all.extend(self.records.subjects(person, kind, position).await?);
+                all.extend(self.records.reader.subjects(person, kind, position).await?);
             }
         }
         let compared = tokio::task::spawn_blocking(move || {

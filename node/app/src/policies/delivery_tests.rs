@@ -30,9 +30,10 @@ async fn restore(node: &TestNode) {
 async fn tape(node: &TestNode) -> RecordId {
     let marking = json!({"tier": "secret", "releasable_to": ["DE", "CA"]});
     let tape = json!({"title": "A tape", "marking": marking, "material": "audio"}).to_string();
-    let tape = node.records.create_record(&operator(), RecordKind::Evidence, tape.as_bytes(), None).await.unwrap().id;
+    let tape =
+        node.records.editor.create_record(&operator(), RecordKind::Evidence, tape.as_bytes(), None).await.unwrap().id;
     share(node, tape).await;
-    node.records.change_conditions(&operator(), tape, ConditionChange::Add("Ask first.".into())).await.unwrap();
+    node.records.notes.change_conditions(&operator(), tape, ConditionChange::Add("Ask first.".into())).await.unwrap();
     tape
 }
 
@@ -106,7 +107,8 @@ async fn a_suspended_party_loses_what_it_holds_only_on_its_readmission() {
 async fn the_approver_of_a_share_sees_what_a_readmission_would_release() {
     let node = node().await;
     let record = node.draft().await.id;
-    let asked = node.records.request_share(&operator(), vec![(record, None)], vec![member("DE")], None).await.unwrap();
+    let asked =
+        node.records.sharing.request_share(&operator(), vec![(record, None)], vec![member("DE")], None).await.unwrap();
     let id = node.approvals.ask(asked).await.unwrap().approval.id;
     decide_on_germany(&node, "suspend").await;
 
@@ -150,10 +152,11 @@ async fn every_approval_that_gives_says_what_leaves_when_a_rule_ends() {
     let embargo = ask_embargo(&node, &approver()).await.approval.id;
     node.approvals.decide(&approver(), &embargo, Decided::Yes(None)).await.unwrap();
     let author = operator();
-    let share_until =
-        async |until| node.records.request_share(&author, vec![(record, None)], vec![member("DE")], until).await;
+    let share_until = async |until| {
+        node.records.sharing.request_share(&author, vec![(record, None)], vec![member("DE")], until).await
+    };
     let event = json!({"at": "2020-01-01T00:00:00Z", "from": "A", "to": "B", "hash_checked": false}).to_string();
-    let handover = node.records.add_custody_event(&author, record, event.as_bytes()).await.unwrap().unwrap();
+    let handover = node.records.sharing.add_custody_event(&author, record, event.as_bytes()).await.unwrap().unwrap();
     for (asked, is_told) in [
         (share_until(None).await.unwrap(), true),
         (handover, true),
@@ -182,7 +185,9 @@ async fn an_explanation_gives_an_end_only_where_the_answer_changes() {
     assert_eq!(ends().await, [None, None, END.parse().ok()]);
 
     let until = "2095-01-01T00:00:00Z".parse().ok();
-    node.approve(node.records.request_share(&operator(), vec![(record, None)], vec![party], until).await.unwrap())
-        .await;
+    node.approve(
+        node.records.sharing.request_share(&operator(), vec![(record, None)], vec![party], until).await.unwrap(),
+    )
+    .await;
     assert_eq!(ends().await, [until, until, None]);
 }

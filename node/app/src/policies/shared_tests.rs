@@ -49,7 +49,8 @@ async fn one_approval_replaces_each_policy_and_names_what_each_partner_gains_or_
     let node = TestNode::new().await;
     apply_alone(&node, "DE", &["discover", "read"]).await;
     let (record, both) = (node.draft().await.id, vec![member("CA"), member("DE")]);
-    node.approve(node.records.request_share(&operator(), vec![(record, None)], both, None).await.unwrap()).await;
+    node.approve(node.records.sharing.request_share(&operator(), vec![(record, None)], both, None).await.unwrap())
+        .await;
     node.exchange.next_page(member("DE"), 0).await.unwrap();
     let asked = ask(&node, "DE,CA,DE", DISCOVER).await.unwrap();
     assert_eq!(asked.summary, "apply one policy for 2 partners: CA, DE");

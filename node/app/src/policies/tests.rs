@@ -32,8 +32,8 @@ async fn approved_clearances_decide_who_sees_a_record() {
     let id = node.draft().await.id;
     let people = br#"{"default":{"tier":"official"},"people":{"desk-7":{"tier":"secret"}}}"#;
     node.approve(node.policies.request_table_of_people(&policy_officer(), people, None).await.unwrap()).await;
-    node.records.record(&person("operator", "desk-7"), id).await.unwrap();
-    let hidden = node.records.record(&operator(), id).await;
+    node.records.reader.record(&person("operator", "desk-7"), id).await.unwrap();
+    let hidden = node.records.reader.record(&operator(), id).await;
     assert!(matches!(hidden, Err(AppError::NotFound("proposal"))), "{hidden:?}");
 }
 

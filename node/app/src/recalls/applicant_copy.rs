@@ -57,14 +57,14 @@ impl Recalls {
         first: u64,
         with_sources: bool,
     ) -> Result<ExportedRecord, AppError> {
-        let row = self.records.own_row(person, id).await?;
+        let row = self.record_visibility.own_row(person, id).await?;
         let releases = self.store.outbox().releases_of(id).await.map_err(InternalError::Store)?;
         let mut exported = ExportedRecord {
             kind: row.document.kind(),
             versions: Vec::new(),
             next: None,
             is_tabled: !self.with_ballots(id).ballots.is_empty(),
-            may_have_more_receivers: self.records.may_have_more_holders(row.created).await?,
+            may_have_more_receivers: self.record_reader.may_have_more_holders(row.created).await?,
             authorities: Vec::new(),
             marking: row.document.marking().clone(),
         };
@@ -72,7 +72,7 @@ impl Recalls {
         let mut number = 0;
         let mut bytes = 0;
         for info in self.store.records().versions(id).await.map_err(InternalError::Store)? {
-            let Some(shown) = self.records.show_version(person, id, info.version).await? else { continue };
+            let Some(shown) = self.record_reader.show_version(person, id, info.version).await? else { continue };
             number += 1;
             if number < first {
                 continue;
@@ -139,7 +139,7 @@ mod tests {
         let node = node().await;
         let record = node.draft().await.id;
         node.approve(node.ballots.request_tabling(&operator(), record, None, None).await.unwrap()).await;
-        let ballot = node.records.ballot_of(record).unwrap().to_string();
+        let ballot = node.records.reader.ballot_of(record).unwrap().to_string();
         let vote = node.ballots.request_vote(&operator(), &ballot, comity_core::list::Choice::No, None, false).await;
         node.approve(vote.unwrap()).await;
         assert!(node.recalls.export_record(&operator(), record, 0, false).await.unwrap().is_tabled);

@@ -24,7 +24,7 @@ use crate::error::{AppError, InternalError};
 use crate::recalls::many_erasures::{each_once, passes};
 use crate::recalls::uses::UsesFor;
 use crate::recalls::{Recalls, UNREACHABLE_AFTER_SECONDS};
-use crate::records::notes::Note;
+use crate::records::notes::stored::Note;
 
 /// The least time between two looks at the erasures that wait.
 const PAUSE: Duration = Duration::from_secs(1);
@@ -90,7 +90,7 @@ impl Recalls {
         }
         let records = Vec::from_iter(notes.iter().map(|(record, _)| *record));
         self.store.eraser().note_approved(&records, erasures.seed).await.map_err(InternalError::Store)?;
-        self.records.add_notes(author, notes).await?;
+        self.record_notes.add_notes(author, notes).await?;
         self.continue_erasures().await?;
         let due = self.due_erasures().await?;
         let with = |is_stopped: Option<bool>| {
@@ -194,7 +194,7 @@ impl Recalls {
             Step::Wait => {}
             Step::Stop => {
                 let stopped = DueErasure { is_stopped: true, ..due.clone() };
-                self.records.add_notes(&due.author, vec![(record, stopped)]).await?;
+                self.record_notes.add_notes(&due.author, vec![(record, stopped)]).await?;
             }
             Step::Recall => {
                 let marking = Marking { releasable_to: [].into(), ..row.document.marking().clone() };
@@ -238,7 +238,7 @@ impl Recalls {
     }
 
     async fn due_erasures(&self) -> Result<BTreeMap<RecordId, DueErasure>, AppError> {
-        let notes = self.records.all_notes::<DueErasure>().await?;
+        let notes = self.record_notes.all_notes::<DueErasure>().await?;
         Ok(notes.into_iter().filter_map(|(record, due)| Some((record.parse().ok()?, due))).collect())
     }
 }

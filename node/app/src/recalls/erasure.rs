@@ -45,13 +45,14 @@ impl Recalls {
     /// What prevents the erasure of an own record, and what would remain or has remained, but for approvals.
     #[boxed]
     pub(crate) async fn preview_erasure(&self, person: &SpiffeId, id: RecordId) -> Result<ErasurePreview, AppError> {
-        let is_erased = self.is_erased(id).await? && self.records.may_know(person, id).await?;
+        let is_erased = self.is_erased(id).await? && self.record_visibility.may_know(person, id).await?;
         let mut obstacles = Vec::new();
         if !is_erased {
-            let row = self.records.own_row(person, id).await?;
+            let row = self.record_visibility.own_row(person, id).await?;
             obstacles = self.obstacles(&row, &BTreeSet::new(), UsesFor::Requester(person)).await?;
         }
-        let own = self.records.marking_history(id).await?.pop().ok_or(AppError::NotFound(id.kind().as_str()))?;
+        let own =
+            self.record_visibility.marking_history(id).await?.pop().ok_or(AppError::NotFound(id.kind().as_str()))?;
         let mut remains = self.remains(Some(person), id).await?;
         let dossiers = self.dossiers.addressees_of(Some(person), id).await?;
         let mut marking = dossiers.markings.iter().fold(own.marking, |all, next| all.combine(next));
@@ -94,14 +95,18 @@ impl Recalls {
         id: RecordId,
     ) -> Result<BTreeSet<String>, AppError> {
         let is_tabled = self.consensus.read(|list| list.ballot_of(id).is_some());
-        let case = match self.records.amended(id).await? {
+        let case = match self.record_editor.amended(id).await? {
             Some(entry) if !is_tabled => CaseId::Entry(entry),
             Some(_) | None => CaseId::Proposal(id),
         };
         let is_former = self
             .consensus
             .read(|list| Case::of(list, &case).entry.is_some_and(|entry| Delisting::of(list, &entry.id).is_some()));
-        if is_former { self.records.known_ids_of_cases(person, &[case]).await } else { Ok([id.to_string()].into()) }
+        if is_former {
+            self.record_reader.known_ids_of_cases(person, &[case]).await
+        } else {
+            Ok([id.to_string()].into())
+        }
     }
 
     /// Asks that an own record be erased.
@@ -116,7 +121,7 @@ impl Recalls {
         reason: String,
         mut overruled: BTreeSet<MemberId>,
     ) -> Result<ApprovalRequest, AppError> {
-        let row = self.records.own_row(author, record).await?;
+        let row = self.record_visibility.own_row(author, record).await?;
         ensure_fit_reason(&reason, &row)?;
         let parties = self.parties_of(record).await?;
         overruled.retain(|party| parties.iter().any(|it| it.party == *party && it.answer.is_none()));
@@ -246,7 +251,7 @@ impl Recalls {
     async fn may_hold_since_loss(&self, record: RecordId) -> Result<BTreeSet<MemberId>, AppError> {
         let mut parties = BTreeSet::new();
         let Some(loss) = restored::last(&self.store).await? else { return Ok(parties) };
-        if self.records.marking_history(record).await?.iter().all(|version| loss.at < version.since) {
+        if self.record_visibility.marking_history(record).await?.iter().all(|version| loss.at < version.since) {
             return Ok(parties);
         }
         for party in self.members.recall_sources() {

@@ -38,7 +38,7 @@ impl Recalls {
                     )
                     .into());
                 }
-                self.records.visible(author, record).await?;
+                self.record_reader.visible(author, record).await?;
                 format!("retain the copy of {record} against its recall")
             }
             None if self.retained_copies(author).await?.iter().any(|it| it.record == record) => {
@@ -68,7 +68,7 @@ impl Recalls {
             let originator = retained.record.originator();
             let is_cleared = |it: &MarkedVersion| self.policies.is_cleared(person, originator, &it.marking, it.since);
             if retained.open.iter().chain(&retained.closed).all(is_cleared)
-                && self.records.may_know_existing(person, retained.record).await?
+                && self.record_visibility.may_know_existing(person, retained.record).await?
             {
                 found.push(retained);
             }
@@ -140,10 +140,10 @@ impl Recalls {
         ensure_reason(&because)?;
         let found = self.store.received_recalls().list(Some(recall), 1).await.map_err(InternalError::Store)?;
         let found = found.first().ok_or(AppError::NotFound("recall"))?;
-        if !self.records.may_know_recall(author, found).await? {
+        if !self.record_visibility.may_know_recall(author, found).await? {
             return Err(AppError::NotFound("recall"));
         }
-        let version = self.records.newest_version_for(author, found.record).await?;
+        let version = self.record_visibility.newest_version_for(author, found.record).await?;
         let summary = format!("answer the recall of {} by {}: cannot comply", found.record, found.origin);
         Ok(ApprovalRequest::new(author, RecallAction::CannotComply { recall: found.recall, because }, summary, version))
     }

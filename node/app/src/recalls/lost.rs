@@ -50,7 +50,7 @@ impl Recalls {
         after: Option<RecordId>,
         limit: usize,
     ) -> Result<Vec<LostRecord>, AppError> {
-        if !self.records.may_see_lost(person) {
+        if !self.record_visibility.may_see_lost(person) {
             return Err(not_cleared());
         }
         Ok(self.store.lost_records().list(after, limit).await.map_err(InternalError::Store)?)
@@ -75,7 +75,7 @@ impl Recalls {
             let Some((last, _)) = found.last() else { break };
             after = Some(*last);
             for record in self.with_situations(found).await? {
-                if undecided.len() < limit && self.records.may_know(person, record.record).await? {
+                if undecided.len() < limit && self.record_visibility.may_know(person, record.record).await? {
                     undecided.push(record);
                 }
             }
@@ -141,14 +141,14 @@ impl Recalls {
         let summary = match record {
             Some(record) => {
                 let parties = lost.parties(record).await.map_err(InternalError::Store)?;
-                if !self.records.may_see_lost(author) {
+                if !self.record_visibility.may_see_lost(author) {
                     return Err(AppError::NotFound(record.kind().as_str()));
                 }
                 let names: Vec<String> = parties.iter().map(ToString::to_string).collect();
                 format!("recall {record}, which this node's store has lost, from {}", names.join(", "))
             }
             None => {
-                if !self.records.may_see_lost(author) {
+                if !self.record_visibility.may_see_lost(author) {
                     return Err(not_cleared());
                 }
                 let found = lost.to_recall(until, RECALL_MAX).await.map_err(InternalError::Store)?.len();
@@ -159,7 +159,7 @@ impl Recalls {
                 format!("recall {records} that this node's store has lost from everybody who holds them")
             }
         };
-        let marking = self.records.marking_of_lost();
+        let marking = self.record_visibility.marking_of_lost();
         let about = record.unwrap_or(RecordId::new(self.members.member(), RecordKind::Recall, [0; 10]));
         Document::Recall(Recall { marking, about, reason: reason.clone() }).check()?;
         let action = RecallAction::RecallLost { record, until, reason, seed: fresh::salt()? };
@@ -203,7 +203,7 @@ impl Recalls {
     fn recall_of_lost(&self, author: &SpiffeId, about: RecordId, reason: &str, seed: Hex32) -> NewRecord {
         self.drawn_recall(
             author,
-            Recall { marking: self.records.marking_of_lost(), about, reason: reason.into() },
+            Recall { marking: self.record_visibility.marking_of_lost(), about, reason: reason.into() },
             seed,
         )
     }

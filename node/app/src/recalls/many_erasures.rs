@@ -74,7 +74,7 @@ impl Recalls {
         let chosen = BTreeSet::from_iter(erasures.records.keys().copied());
         let mut problems = Vec::new();
         for record in &chosen {
-            let row = self.records.own_row(author, *record).await?;
+            let row = self.record_visibility.own_row(author, *record).await?;
             let mut obstacles = self.obstacles(&row, &BTreeSet::new(), UsesFor::Requester(author)).await?;
             obstacles.retain(|obstacle| !passes(obstacle, &row, &chosen));
             problems.extend(obstacles.iter().map(|obstacle| format!("{record}: {obstacle}")));
@@ -153,7 +153,7 @@ impl Recalls {
         }
         let mut rows = Vec::new();
         for record in records {
-            rows.push(self.records.own_row(person, *record).await?);
+            rows.push(self.record_visibility.own_row(person, *record).await?);
         }
         rows.retain(|row| !matches!(&row.document, Document::Recall(recall) if records.contains(&recall.about)));
         Ok(rows)

@@ -64,7 +64,7 @@ impl Recalls {
         take_back: &TakeBack,
     ) -> Result<Option<CautionCode>, AppError> {
         let party = take_back.party;
-        let leaves_some = take_back.is_all && self.records.may_hold_more(person, party).await?;
+        let leaves_some = take_back.is_all && self.record_reader.may_hold_more(person, party).await?;
         Ok(leaves_some.then_some(CautionCode::LostRecordsStay { party }))
     }
 
@@ -87,7 +87,7 @@ impl Recalls {
         if all.is_empty() {
             let problem = match self.may_hold_any(party).await? {
                 true => format!("since a loss of this node's store, nobody knows what {party} holds: name the records"),
-                false if self.records.may_hold_more(author, party).await? => {
+                false if self.record_reader.may_hold_more(author, party).await? => {
                     format!(
                         "nothing can be taken back, but {party} may hold records that this node has lost: recall those"
                     )
@@ -113,7 +113,7 @@ impl Recalls {
         let may_hold_any = self.may_hold_any(party).await?;
         for other in records.difference(&with_party) {
             // A hidden record gives the same error as a missing one.
-            self.records.own_row(author, *other).await?;
+            self.record_visibility.own_row(author, *other).await?;
             if !may_hold_any {
                 let problem = format!("{party} cannot read {other}, and it is not shared with {party}: leave it out");
                 return Err(AppError::Precondition { reason: Reason::NothingToRecall, problem });
@@ -141,7 +141,7 @@ impl Recalls {
         let shared = shared.filter(|it| !it.taken_back);
         let mut found: BTreeSet<RecordId> =
             shared.filter(|it| self.policies.may_discover(person, it)).map(|it| it.record).collect();
-        let held = self.records.held_copies(person, Some(party), records).await?;
+        let held = self.record_reader.held_copies(person, Some(party), records).await?;
         found.extend(held.iter().filter(|it| it.holder.can_read()).map(|it| it.record));
         Ok(found)
     }

@@ -24,7 +24,7 @@ use crate::approvals::link_tests::adopt;
 use crate::error::AppError;
 use crate::onward::NewGrant;
 use crate::recalls::take_back::Chosen;
-use crate::records::shown::Origin;
+use crate::records::reading::shown::Origin;
 use crate::tasks::TaskFilter;
 use crate::test_node::{TestNode, approver, operator, person, policy, policy_officer, proposal};
 
@@ -49,13 +49,13 @@ pub(crate) async fn request_policy(node: &TestNode, party: &str, actions: &[&str
 
 pub(crate) async fn share(node: &TestNode, id: RecordId) {
     let parties = vec![member("DE"), member("CA")];
-    node.approve(node.records.request_share(&operator(), vec![(id, None)], parties, None).await.unwrap()).await;
+    node.approve(node.records.sharing.request_share(&operator(), vec![(id, None)], parties, None).await.unwrap()).await;
 }
 
 /// A new proposal that is shared with DE and CA.
 pub(crate) async fn shared(node: &TestNode, tier: &str) -> RecordId {
     let document = proposal("A title").replace("confidential", tier);
-    let created = node.records.create_record(&operator(), RecordKind::Proposal, document.as_bytes(), None).await;
+    let created = node.records.editor.create_record(&operator(), RecordKind::Proposal, document.as_bytes(), None).await;
     let id = created.unwrap().id;
     share(node, id).await;
     id
@@ -97,7 +97,7 @@ impl<'a> Partner<'a> {
 
     /// What a person at the originator is told that it holds.
     async fn holds(&self, person: &SpiffeId) -> Vec<(RecordId, HolderState)> {
-        let held = self.node.records.held_by(person, member(self.code), None, 100).await.unwrap();
+        let held = self.node.records.reader.held_by(person, member(self.code), None, 100).await.unwrap();
         held.iter().map(|it| (it.record, it.holder.state)).collect()
     }
 }
@@ -162,11 +162,11 @@ async fn a_suspended_party_is_told_only_what_people_took_back() {
     node.edit(edited, &proposal("Another title")).await;
     node.approve(request_policy(&node, "DE", &["discover"]).await).await;
     assert_eq!(germany.fetch().await, [(underway, RETRACTION)].into());
-    let Origin::Own(facts) = node.records.record(&operator(), kept).await.unwrap().origin else { panic!() };
+    let Origin::Own(facts) = node.records.reader.record(&operator(), kept).await.unwrap().origin else { panic!() };
     assert_eq!(facts.blind, [(member("DE"), NoAccess::Suspended)].into());
     assert_eq!(Vec::from_iter(facts.holders.iter().map(|it| (it.party, it.state))), [(member("DE"), Acknowledged)]);
 
-    node.records.withdraw_record(&operator(), withdrawn, None).await.unwrap();
+    node.records.editor.withdraw_record(&operator(), withdrawn, None).await.unwrap();
     node.approve(request_taking_back(&node, &[taken]).await.unwrap()).await;
     assert_eq!(germany.fetch().await, [(withdrawn, RETRACTION), (taken, RETRACTION)].into());
     let held = BTreeSet::from_iter(germany.holds(&operator()).await.into_iter().map(|it| it.0));
@@ -282,12 +282,22 @@ async fn a_policy_shows_the_conditions_of_the_evidence_that_it_gives_more_of() {
         let marking = json!({"tier": "restricted", "releasable_to": ["DE", "CA"]});
         let tape = json!({"title": title, "marking": marking, "material": "audio", "sha256": "07".repeat(32)});
         let tape = tape.to_string();
-        let id = node.records.create_record(&operator(), RecordKind::Evidence, tape.as_bytes(), None).await.unwrap().id;
+        let id = node
+            .records
+            .editor
+            .create_record(&operator(), RecordKind::Evidence, tape.as_bytes(), None)
+            .await
+            .unwrap()
+            .id;
         ids.push(id);
     }
     share(&node, ids[0]).await;
     for id in &ids {
-        node.records.change_conditions(&operator(), *id, ConditionChange::Add("Not to DE.".into())).await.unwrap();
+        node.records
+            .notes
+            .change_conditions(&operator(), *id, ConditionChange::Add("Not to DE.".into()))
+            .await
+            .unwrap();
     }
     let with_conditions = async |actions| {
         let id = node.approvals.ask(request_policy(&node, "DE", actions).await).await.unwrap().approval.id;
@@ -304,9 +314,10 @@ async fn a_policy_passes_the_condition_of_hidden_evidence_only_once_that_is_shar
     let party = member("DE");
     let marking = json!({"tier": "secret", "releasable_to": ["DE", "CA"]});
     let tape = json!({"title": "A tape", "marking": marking, "material": "audio"}).to_string();
-    let tape = node.records.create_record(&operator(), RecordKind::Evidence, tape.as_bytes(), None).await.unwrap().id;
+    let tape =
+        node.records.editor.create_record(&operator(), RecordKind::Evidence, tape.as_bytes(), None).await.unwrap().id;
     share(&node, tape).await;
-    node.records.change_conditions(&operator(), tape, ConditionChange::Add("Not to DE.".into())).await.unwrap();
+    node.records.notes.change_conditions(&operator(), tape, ConditionChange::Add("Not to DE.".into())).await.unwrap();
     let mut germany = Partner::of(&node, "DE");
     let mut released = async || {
         germany.fetch().await;
@@ -327,7 +338,8 @@ async fn a_policy_passes_the_condition_of_hidden_evidence_only_once_that_is_shar
     assert_eq!(Vec::from_iter(explained.actions.iter().map(|state| state.decision.allow)), [true, false, false]);
 
     let other = node.draft().await.id;
-    let both = node.records.request_share(&operator(), vec![(tape, None), (other, None)], vec![party], None).await;
+    let both =
+        node.records.sharing.request_share(&operator(), vec![(tape, None), (other, None)], vec![party], None).await;
     let failing = node.approvals.ask(both.unwrap()).await.unwrap().approval.id;
     node.edit(other, &proposal("Another title")).await;
     node.approvals.decide(&approver(), &failing, Decided::Yes(None)).await.unwrap_err();
@@ -401,7 +413,8 @@ async fn the_terms_that_an_edit_has_ended_keep_their_marking() {
         node.approve(node.onward.request_grant(&operator(), new).await.unwrap()).await;
         node.edit(record, &proposal("A title").replace("confidential", "restricted")).await;
 
-        let asked = node.records.request_share(&operator(), vec![(record, None)], vec![party], None).await.unwrap();
+        let asked =
+            node.records.sharing.request_share(&operator(), vec![(record, None)], vec![party], None).await.unwrap();
         let view = node.approvals.ask(asked).await.unwrap();
         let has_purpose = Some(true);
         let terms = CautionCode::ReplacesTerms {
@@ -426,8 +439,11 @@ async fn a_share_with_a_suspended_party_is_refused_alike_for_a_hidden_record_and
     let hidden = shared(&node, "secret").await;
     decide_on_germany(&node, "suspend").await;
     let refusal = async |id| {
-        let asked =
-            node.records.request_share(&person("operator", "low"), vec![(id, None)], vec![member("DE")], None).await;
+        let asked = node
+            .records
+            .sharing
+            .request_share(&person("operator", "low"), vec![(id, None)], vec![member("DE")], None)
+            .await;
         format!("{:?}", asked.unwrap_err())
     };
     assert!(refusal(hidden).await.contains("suspended"));
@@ -445,17 +461,17 @@ async fn after_a_loss_nobody_reads_and_nothing_is_released_until_a_policy_office
     node.store.access_log().open_incarnation(AccessRecord { loss: Some(loss.into()), ..record }).await.unwrap();
     let node = node.restart().await;
     let [mut germany, mut canada] = ["DE", "CA"].map(|code| Partner::of(&node, code));
-    assert!(node.records.visible(&operator(), id).await.is_err());
+    assert!(node.records.reader.visible(&operator(), id).await.is_err());
     assert_eq!(germany.fetch().await, [].into());
 
     node.approve(request_policy(&node, "DE", &["discover", "read"]).await).await;
     assert_eq!(germany.fetch().await, [(id, COPY)].into());
     assert_eq!(canada.fetch().await, [].into());
-    assert!(node.records.visible(&operator(), id).await.is_err());
+    assert!(node.records.reader.visible(&operator(), id).await.is_err());
 
     node.policies.confirm_all().await.unwrap();
     assert_eq!(canada.fetch().await, [(id, COPY)].into());
-    assert!(node.records.visible(&operator(), id).await.is_ok());
+    assert!(node.records.reader.visible(&operator(), id).await.is_ok());
 }
 
 #[tokio::test]

@@ -38,7 +38,7 @@ impl Recalls {
                 }
             }
         }
-        let count = self.records.send_texts(person, Position::OWN, &mut notes, to).await?;
+        let count = self.record_reader.send_texts(person, Position::OWN, &mut notes, to).await?;
         Ok(Searched::OwnRecords { count })
     }
 
@@ -64,7 +64,7 @@ impl Recalls {
             }
             closed.insert(id, candidate);
         }
-        let open = self.records.send_texts(person, Position::RECEIVED, &mut closed, to).await?;
+        let open = self.record_reader.send_texts(person, Position::RECEIVED, &mut closed, to).await?;
         let count = open + closed.len() as u64;
         for candidate in closed.into_values() {
             to.send(candidate).await?;

@@ -141,8 +141,8 @@ impl Recalls {
             return Ok(false);
         }
         let Some(reader) = whom.reader() else { return Ok(true) };
-        let shown = self.records.action_for(reader, approval).await?;
-        Ok(self.records.visible_basis(reader, approval, &shown).await?.is_some())
+        let shown = self.record_visibility.action_for(reader, approval).await?;
+        Ok(self.record_visibility.visible_basis(reader, approval, &shown).await?.is_some())
     }
 
     /// The record of a recall, or of a grant under which a party still has it.
@@ -171,8 +171,8 @@ impl Recalls {
         }
         for row in evidence.iter().filter(|row| ensure_not_taken_back(row).is_ok()) {
             let links = match reader {
-                Some(reader) if !self.records.may_see_own(reader, row) => continue,
-                Some(reader) => self.records.visible_links(reader, row).await?,
+                Some(reader) if !self.record_visibility.may_see_own(reader, row) => continue,
+                Some(reader) => self.record_cautions.visible_links(reader, row).await?,
                 None => row.document.links().to_vec(),
             };
             if let Some(found) = self.consensus.read(|list| links.iter().find_map(|link| use_by_list(list, link))) {

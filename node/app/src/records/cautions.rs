@@ -1,167 +1,35 @@
-//! What the authors of a record are warned of when they save or open it.
+//! What people are warned of before a record is shared or tabled.
 
-use std::collections::BTreeMap;
+pub(crate) mod annulled;
+pub(crate) mod former_entries;
+mod lost_versions;
+mod replaced_terms;
+mod texts;
 
-use comity_core::approvals::action::RecordAction;
-use comity_core::approvals::approval::CautionCode;
-use comity_core::official::same_subject::SuppressionList;
-use comity_core::records::document::{Document, ReadBody};
-use comity_core::records::proposal::PublicPart;
-use comity_core::sharing::view::{ReadView, ViewName};
-use comity_core::values::canonical;
-use comity_core::{RecordId, RecordKind, SpiffeId};
-use comity_store::approvals::Approval;
+use comity_consensus::Consensus;
+use comity_store::NationalStore;
 
-use crate::boxed::boxed;
-use crate::error::{AppError, InternalError};
-use crate::records::shared_by::shared_by;
-use crate::records::shown::ShownRecord;
-use crate::records::waiting_document::waiting_document;
-use crate::records::{ROWS_PER_PAGE, Records};
+use crate::agreed_list::AgreedList;
+use crate::policies::Policies;
+use crate::records::drafting::RecordEditor;
+use crate::records::notes::RecordNotes;
+use crate::records::reading::RecordReader;
+use crate::records::visibility::RecordVisibility;
+use crate::service::app_service;
 
-impl Records {
-    /// The cautions from comparing an own record with the list, and those of its lost versions. A partner's record
-    /// has none.
-    ///
-    /// # Errors
-    /// A store cannot be read.
-    #[boxed]
-    pub async fn cautions(&self, record: &ShownRecord) -> Result<Vec<CautionCode>, AppError> {
-        let Some(document) = record.own_document() else { return self.cautions_of_copy(record).await };
-        let mut found = self.cautions_of_document(record.id, document).await?;
-        found.extend(self.lost_versions(&[record.id]).await?);
-        let last_copies = self.policies.last_copies(&[record.id]).await?.into_iter();
-        found.extend(last_copies.map(|(record, party)| CautionCode::LastCopy { record, party, is_ended: false }));
-        Ok(found)
-    }
+app_service! {
+    /// What people are warned of before a record is shared or tabled.
+    RecordCautions
+}
 
-    /// Warns of a partner's proposal that seems to be about an annulled subject.
-    async fn cautions_of_copy(&self, record: &ShownRecord) -> Result<Vec<CautionCode>, AppError> {
-        let read = record.views().into_iter().find(|(view, _)| *view == ViewName::Read);
-        let read = read.and_then(|(_, text)| canonical::from_slice::<ReadView>(text.as_bytes()).ok());
-        let Some(ReadBody::Proposal(proposal)) = read.map(|read| read.body) else { return Ok(Vec::new()) };
-        let suppressed = self.agreed_list.suppression_list().await?;
-        Ok(self.caution_of_annulled_subject(&suppressed, record.id, &proposal.subject).into_iter().collect())
-    }
-
-    /// Warns of an own proposal that seems to be about an annulled subject. An amendment lists nobody anew.
-    async fn caution_of_relisting(
-        &self,
-        suppressed: &SuppressionList,
-        id: RecordId,
-        document: &Document,
-    ) -> Result<Option<CautionCode>, AppError> {
-        let Document::Proposal(proposal) = document else { return Ok(None) };
-        let Some(caution) = self.caution_of_annulled_subject(suppressed, id, &proposal.subject) else {
-            return Ok(None);
-        };
-        Ok(self.amended(id).await?.is_none().then_some(caution))
-    }
-
-    /// The annulled entries that the records of a share are about, as far as the reader may know, and the
-    /// translations that may still say what was taken out of a statement.
-    pub(crate) async fn cautions_of_share(
-        &self,
-        reader: &SpiffeId,
-        action: &RecordAction,
-    ) -> Result<Vec<CautionCode>, AppError> {
-        let mut records = shared_by(action).0;
-        let annulled = self.cautions_of_annulments(reader, &records).await?.into_iter();
-        records.retain(|id| id.kind() == RecordKind::Proposal);
-        let of_texts = self.cautions_of_texts(&records).await?.into_values().flatten();
-        Ok(annulled.chain(of_texts.filter(|it| matches!(it, CautionCode::OutdatedTranslation { .. }))).collect())
-    }
-
-    /// The cautions about the text that waits in a correction, and about the annulled entries that its record concerns.
-    pub(crate) async fn cautions_of_correction(
-        &self,
-        reader: &SpiffeId,
-        approval: &Approval,
-        record: RecordId,
-    ) -> Result<Vec<CautionCode>, AppError> {
-        let mut found = self.cautions_of_annulments(reader, &[record]).await?;
-        if let Some(document) = waiting_document(approval)? {
-            found.extend(self.cautions_of_document(record, &document).await?);
-        }
-        Ok(found)
-    }
-
-    async fn cautions_of_document(&self, id: RecordId, document: &Document) -> Result<Vec<CautionCode>, AppError> {
-        let mut found = self.cautions_of_links(id, document).await?;
-        found.extend(self.cautions_of_text(id, document).await?);
-        found.extend(self.caution_of_relisting(&self.agreed_list.suppression_list().await?, id, document).await?);
-        if let Document::Proposal(proposal) = document
-            && !proposal.incidents.is_empty()
-            && self.agreed_list.ensure_holds_list().is_ok()
-        {
-            let amends = self.amended(id).await?;
-            found.extend(self.agreed_list.attacks().await?.other_spellings(&proposal.incidents, amends.as_ref()));
-        }
-        Ok(found)
-    }
-
-    /// For each of these drafts that were saved together, the cautions of its text and of its lost version.
-    ///
-    /// # Errors
-    /// A store cannot be read.
-    #[boxed]
-    pub async fn cautions_of_saved(&self, ids: &[RecordId]) -> Result<BTreeMap<RecordId, Vec<CautionCode>>, AppError> {
-        let mut found = self.cautions_of_texts(ids).await?;
-        let suppressed = self.agreed_list.suppression_list().await?;
-        let compared = if suppressed.key().is_some() { ids } else { &[] };
-        for step in compared.chunks(ROWS_PER_PAGE) {
-            for row in self.store.records().get_many(step).await.map_err(InternalError::Store)? {
-                let caution = self.caution_of_relisting(&suppressed, row.id, &row.document).await?;
-                found.entry(row.id).or_default().extend(caution);
-            }
-        }
-        for caution in self.lost_versions(ids).await? {
-            if let CautionCode::LostVersion { record, .. } = caution {
-                found.entry(record).or_default().push(caution);
-            }
-        }
-        Ok(found)
-    }
-
-    /// For each of these own records, whether its text needs newer rules or has outdated translations.
-    pub(crate) async fn cautions_of_texts(
-        &self,
-        ids: &[RecordId],
-    ) -> Result<BTreeMap<RecordId, Vec<CautionCode>>, AppError> {
-        let mut found = BTreeMap::new();
-        for step in ids.chunks(ROWS_PER_PAGE) {
-            for row in self.store.records().get_many(step).await.map_err(InternalError::Store)? {
-                found.insert(row.id, self.cautions_of_text(row.id, &row.document).await?);
-            }
-        }
-        Ok(found)
-    }
-
-    async fn cautions_of_text(&self, id: RecordId, document: &Document) -> Result<Vec<CautionCode>, AppError> {
-        let Document::Proposal(proposal) = document else { return Ok(Vec::new()) };
-        let part = proposal.public_part();
-        let records = self.store.records();
-        let mut earlier = Vec::new();
-        if !part.translations.is_empty() {
-            for it in records.versions(id).await.map_err(InternalError::Store)?.iter().rev() {
-                let document = records.version(id, it.version).await.map_err(InternalError::Store)?;
-                if let Some(Document::Proposal(before)) = document {
-                    earlier.push(before.public_part());
-                }
-            }
-            let entry = self.amended(id).await?;
-            if let Some(text) = self.consensus.read(|list| Some(list.entry(entry.as_ref()?)?.public_part)) {
-                earlier.extend(PublicPart::from_json(&self.agreed_list.public_bytes(text).await?));
-            }
-        }
-        let mut found = part.outdated_translations(&earlier);
-        found.extend(self.lacking_rules(&part).map(|needed| CautionCode::NeedsRules { needed }));
-        Ok(found)
-    }
-
-    /// The version of the rules that a text needs, unless that is in force or this node has no list.
-    pub(crate) fn lacking_rules(&self, part: &PublicPart) -> Option<u32> {
-        let needed = part.document_version().declared()?.needs_rules();
-        (!self.consensus.observes() && needed > self.consensus.read(|list| list.rules_version())).then_some(needed)
-    }
+/// The state that clones of [`RecordCautions`] share.
+pub struct Fields {
+    pub(super) store: NationalStore,
+    pub(super) consensus: Consensus,
+    pub(super) agreed_list: AgreedList,
+    pub(super) policies: Policies,
+    pub(super) visibility: RecordVisibility,
+    pub(super) notes: RecordNotes,
+    pub(super) reader: RecordReader,
+    pub(super) editor: RecordEditor,
 }

@@ -25,7 +25,7 @@ use crate::test_node::{TestNode, approver, operator, person, policy_officer, pro
 async fn correct(node: &TestNode, record: RecordId, old: &str, new: &str) -> Result<Option<ApprovalRequest>, AppError> {
     let row = node.stored(record).await;
     let document = String::from_utf8(row.document.to_json()).unwrap().replace(old, new);
-    node.records.correct_record(&operator(), record, row.version, document.as_bytes()).await
+    node.records.sharing.correct_record(&operator(), record, row.version, document.as_bytes()).await
 }
 
 /// The id of the approval of a correction of the title.
@@ -46,7 +46,7 @@ async fn details(node: &TestNode, reader: &SpiffeId, id: &str) -> Details {
 async fn evidence(node: &TestNode, tier: &str, links: &[RecordId]) -> RecordId {
     let marking = json!({"tier": tier, "releasable_to": ["DE", "CA"]});
     let document = json!({"title": "A title", "marking": marking, "material": "audio", "links": links}).to_string();
-    node.records.create_record(&operator(), RecordKind::Evidence, document.as_bytes(), None).await.unwrap().id
+    node.records.editor.create_record(&operator(), RecordKind::Evidence, document.as_bytes(), None).await.unwrap().id
 }
 
 /// The version and the terms of the last copy that each party is sent, from the beginning.
@@ -106,7 +106,7 @@ async fn a_proposal_is_not_tabled_while_its_correction_waits() {
 
     let correction = waiting(&node, record).await;
     assert_eq!(approve(&node, &tabling).await.unwrap_err().reason(), Reason::CorrectionWaits);
-    assert_eq!(node.records.ballot_of(record), None);
+    assert_eq!(node.records.reader.ballot_of(record), None);
     // The correction may still be refused, so the tabling waits.
     let state = node.approvals.approval(&approver(), &tabling).await.unwrap().approval.state;
     assert_eq!(state, comity_store::approvals::ApprovalState::Pending);
@@ -136,12 +136,15 @@ async fn each_of_39_partners_gets_the_correction_on_the_terms_that_it_had() {
     let all = r#"@id("all") permit(principal, action, resource);"#.to_owned();
     node.approve(node.policies.request_policies(&policy_officer(), &named, all).await.unwrap()).await;
     let text = proposal("A title").replace(r#"["DE","CA"]"#, &json!(parties).to_string());
-    let record = node.records.create_record(&author, RecordKind::Proposal, text.as_bytes(), None).await.unwrap().id;
+    let record =
+        node.records.editor.create_record(&author, RecordKind::Proposal, text.as_bytes(), None).await.unwrap().id;
     let (granted, with_shares) = parties.split_at(6);
     let ends = ["", "2091", "2092", "2093", "2094"].map(|year| format!("{year}-01-01T00:00:00Z").parse().ok());
     for (group, until) in with_shares.chunks(7).zip(ends) {
-        node.approve(node.records.request_share(&author, vec![(record, None)], group.to_vec(), until).await.unwrap())
-            .await;
+        node.approve(
+            node.records.sharing.request_share(&author, vec![(record, None)], group.to_vec(), until).await.unwrap(),
+        )
+        .await;
     }
     for (party, intended_use) in granted.iter().zip([IntendedUse::Lead, IntendedUse::Proceedings].into_iter().cycle()) {
         let grant = NewGrant {
@@ -173,7 +176,7 @@ async fn the_approver_sees_both_texts_and_the_conditions_and_afterwards_nothing_
     let node = node().await;
     let record = evidence(&node, "restricted", &[]).await;
     share(&node, record).await;
-    node.records.change_conditions(&operator(), record, ConditionChange::Add("Ask first.".into())).await.unwrap();
+    node.records.notes.change_conditions(&operator(), record, ConditionChange::Add("Ask first.".into())).await.unwrap();
     let id = waiting(&node, record).await;
     let cautions = node.approvals.approval(&approver(), &id).await.unwrap().warnings.cautions;
     assert!(matches!(cautions[..], [CautionCode::Condition { .. }]), "{cautions:?}");
@@ -290,7 +293,7 @@ async fn the_erasure_of_a_record_reaches_the_text_of_its_correction() {
     let record = shared(&node, "restricted").await;
     let asked = correct(&node, record, "A title", "On Quorvath").await.unwrap().unwrap();
     let id = node.approvals.ask(asked).await.unwrap().approval.id;
-    node.records.withdraw_record(&operator(), record, None).await.unwrap();
+    node.records.editor.withdraw_record(&operator(), record, None).await.unwrap();
     let erased = ErasedRecord { record, ballots: Default::default(), entries: Default::default() };
     node.store.eraser().erase(erased, node.stored(record).await.version, comity_system::now()).await.unwrap();
     let payload = node.store.approvals().get(&id).await.unwrap().unwrap().payload;
@@ -309,12 +312,17 @@ async fn an_edit_ends_a_share_only_if_it_says_so_or_makes_the_marking_stricter()
     ] {
         let record = evidence(&node, "confidential", &[]).await;
         node.approve(
-            node.records.request_share(&operator(), vec![(record, None)], vec![member("DE")], None).await.unwrap(),
+            node.records
+                .sharing
+                .request_share(&operator(), vec![(record, None)], vec![member("DE")], None)
+                .await
+                .unwrap(),
         )
         .await;
         let row = node.stored(record).await;
         let document = String::from_utf8(row.document.to_json()).unwrap().replace(old, new);
-        let saved = node.records.update_record(&operator(), record, row.version, document.as_bytes(), if_shared).await;
+        let saved =
+            node.records.editor.update_record(&operator(), record, row.version, document.as_bytes(), if_shared).await;
         assert_eq!(saved.err().map(|error| error.reason()), (!is_saved).then_some(Reason::SharesWouldEnd), "{new}");
         assert_eq!(node.stored(record).await.shares.is_empty(), is_saved, "{new}");
     }
@@ -325,10 +333,10 @@ async fn a_correction_adds_a_state_to_the_marking_and_gives_it_nothing() {
     let node = node().await;
     let document = json!({"title": "A", "marking": {"tier": "official", "releasable_to": ["DE"]}, "material": "audio"});
     let document = document.to_string();
-    let record = node.records.create_record(&operator(), RecordKind::Evidence, document.as_bytes(), None).await;
+    let record = node.records.editor.create_record(&operator(), RecordKind::Evidence, document.as_bytes(), None).await;
     let record = record.unwrap().id;
     node.approve(
-        node.records.request_share(&operator(), vec![(record, None)], vec![member("DE")], None).await.unwrap(),
+        node.records.sharing.request_share(&operator(), vec![(record, None)], vec![member("DE")], None).await.unwrap(),
     )
     .await;
     let replaced = correct(&node, record, r#"["DE"]"#, r#"["CA"]"#).await;

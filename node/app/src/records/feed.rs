@@ -19,10 +19,11 @@ use self::comparison::{Comparison, Sweep};
 use self::schedule::{Cause, Schedule, TICK};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
+use crate::records::ROWS_PER_PAGE;
 use crate::records::mirror::{Changes, Mirror, Told};
-use crate::records::shown::ShownRecord;
+use crate::records::reading::RecordReader;
+use crate::records::reading::shown::ShownRecord;
 use crate::records::view::RecordStanding;
-use crate::records::{ROWS_PER_PAGE, Records};
 use crate::watchers::{Readers, WatchPermit};
 
 /// A batch ends when its records reach this size, so that clients can read it with gRPC's default limit.
@@ -58,7 +59,7 @@ pub struct FeedBatch {
 
 /// One person's open feed.
 pub struct RecordFeed {
-    records: Records,
+    records: RecordReader,
     person: SpiffeId,
     encode: Encode,
     mirror: Mirror,
@@ -106,7 +107,7 @@ impl std::fmt::Debug for RecordFeed {
 
 impl RecordFeed {
     pub(crate) async fn open(
-        records: &Records,
+        records: &RecordReader,
         readers: &Readers,
         person: &SpiffeId,
         log_origin: String,
@@ -251,7 +252,7 @@ impl RecordFeed {
     async fn why_not_found(&self, id: RecordId) -> Result<GoneReason, AppError> {
         let store = &self.records.store;
         let is_erased = store.eraser().is_erased(id).await.map_err(InternalError::Store)?;
-        if is_erased && self.records.may_know(&self.person, id).await? {
+        if is_erased && self.records.visibility.may_know(&self.person, id).await? {
             return Ok(GoneReason::Erased);
         }
         Ok(if self.comparison.is_recalled(id).await? { GoneReason::Recalled } else { GoneReason::NotStated })

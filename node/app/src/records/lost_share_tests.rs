@@ -54,7 +54,7 @@ async fn the_copy_stays_and_is_listed_with_its_terms_until_it_is_granted_again()
 
     // The record is not in doubt, and the same terms replace nothing.
     assert_eq!(node.stored(record).await.lost_version, None);
-    assert_eq!(node.records.last_copies(&[record]).await.unwrap(), [].into());
+    assert_eq!(node.records.cautions.last_copies(&[record]).await.unwrap(), [].into());
     node.approve(request_share(&node, record, "CA").await.unwrap()).await;
     assert_eq!(Partner::of(&node, "CA").fetch().await, [(record, COPY)].into());
     assert_eq!(cautions(&node, request_grant(&node, record).await.unwrap()).await, []);
@@ -71,7 +71,7 @@ async fn a_share_that_was_extended_after_the_backup_is_one_task_with_the_later_e
     let record = node.draft().await.id;
     let [end, later_end] = ["2098-01-01T00:00:00Z", "2099-01-01T00:00:00Z"].map(|time| time.parse().ok());
     let ask_until =
-        async |until| node.records.request_share(&operator(), vec![(record, None)], vec![de()], until).await;
+        async |until| node.records.sharing.request_share(&operator(), vec![(record, None)], vec![de()], until).await;
     node.approve(ask_until(end).await.unwrap()).await;
     let mut copy = copy_of(&node, record).await;
     copy.access.until = later_end;
@@ -108,12 +108,12 @@ async fn an_edit_a_taking_back_a_withdrawal_and_a_policy_end_it_and_a_correction
         let record = draft.id;
         let (mut germany, _) = restore(&node, copy_of(&node, record).await).await;
         let text = proposal("Another");
-        let corrected = node.records.correct_record(&operator(), record, draft.version, text.as_bytes()).await;
+        let corrected = node.records.sharing.correct_record(&operator(), record, draft.version, text.as_bytes()).await;
         assert_eq!(corrected.unwrap_err().reason(), Reason::ShareWithheld);
         match way {
             "edit" => node.edit(record, &text).await,
             "take back" => node.approve(request_taking_back(&node, &[record]).await.unwrap()).await,
-            "withdraw" => drop(node.records.withdraw_record(&operator(), record, None).await.unwrap()),
+            "withdraw" => drop(node.records.editor.withdraw_record(&operator(), record, None).await.unwrap()),
             _ => node.approve(request_policy(&node, "DE", &["discover"]).await).await,
         }
         assert_eq!(germany.fetch().await, [(record, RETRACTION)].into(), "{way}");

@@ -21,7 +21,7 @@ use crate::onward::NewGrant;
 use crate::recalls::take_back_tests::{
     COPY, Partner, RETRACTION, node, request_policy, request_taking_back, share, shared,
 };
-use crate::records::draft_writes::{DraftTarget, DraftWrite, DraftWritten};
+use crate::records::drafting::draft_writes::{DraftTarget, DraftWrite, DraftWritten};
 use crate::records::view::RecordStanding;
 use crate::test_node::{TestNode, approver, operator, person, policy, policy_officer, proposal};
 
@@ -71,7 +71,7 @@ async fn restore(node: &TestNode, record: RecordId) -> Partner<'_> {
 }
 
 pub(super) async fn request_share(node: &TestNode, record: RecordId, party: &str) -> Result<ApprovalRequest, AppError> {
-    node.records.request_share(&operator(), vec![(record, None)], vec![member(party)], None).await
+    node.records.sharing.request_share(&operator(), vec![(record, None)], vec![member(party)], None).await
 }
 
 pub(super) async fn request_grant(node: &TestNode, record: RecordId) -> Result<ApprovalRequest, AppError> {
@@ -117,7 +117,7 @@ fn as_a_lead(record: RecordId, purpose: &str) -> CautionCode {
 async fn save_in_bulk(node: &TestNode, id: RecordId, document: &str) -> VersionId {
     let target = DraftTarget::After { id, version: node.stored(id).await.version, is_whole: true };
     let write = DraftWrite { target, document: document.into() };
-    let (written, _) = node.records.save_drafts(&operator(), vec![write], false).await.unwrap();
+    let (written, _) = node.records.editor.save_drafts(&operator(), vec![write], false).await.unwrap();
     let [DraftWritten::Stored { version, .. }] = written[..] else { panic!("{written:?}") };
     version
 }
@@ -133,7 +133,8 @@ async fn a_stricter_marking_in_bulk_keeps_the_terms_that_it_ends() {
         cautions(&node, request_share(&node, record, "DE").await.unwrap()).await,
         [as_a_lead(record, "an inquiry")]
     );
-    let preview = node.records.preview_share(&operator(), vec![(record, None)], vec![de()], None).await.unwrap();
+    let preview =
+        node.records.sharing.preview_share(&operator(), vec![(record, None)], vec![de()], None).await.unwrap();
     assert_eq!(preview.cautions, [as_a_lead(record, "an inquiry")]);
 }
 
@@ -182,14 +183,18 @@ async fn a_narrower_policy_a_taking_back_a_withdrawal_and_a_stricter_marking_end
         let node = node().await;
         let record = shared(&node, "restricted").await;
         let mut germany = restore(&node, record).await;
-        let before = node.records.last_copies(&[record]).await.unwrap();
+        let before = node.records.cautions.last_copies(&[record]).await.unwrap();
         match way {
             "policy" => node.approve(request_policy(&node, "DE", &["discover"]).await).await,
             "taking back" => node.approve(request_taking_back(&node, &[record]).await.unwrap()).await,
-            "withdrawal" => drop(node.records.withdraw_record(&operator(), record, None).await.unwrap()),
+            "withdrawal" => drop(node.records.editor.withdraw_record(&operator(), record, None).await.unwrap()),
             _ => node.edit(record, &text().replace(r#""DE","#, "")).await,
         }
-        assert_eq!(node.records.last_copies_ended_since(&before).await.unwrap(), [ends_last_copy(record)], "{way}");
+        assert_eq!(
+            node.records.cautions.last_copies_ended_since(&before).await.unwrap(),
+            [ends_last_copy(record)],
+            "{way}"
+        );
         assert_eq!(germany.fetch().await, [(record, RETRACTION)].into(), "{way}");
     }
 }
@@ -228,7 +233,8 @@ async fn a_replaced_version_goes_nowhere_until_it_is_saved_again() {
         assert_eq!(refusal.reason(), Reason::VersionLost);
         assert!(refusal.to_string().contains("ask DE"), "{refusal}");
     }
-    let preview = node.records.preview_share(&operator(), vec![(record, None)], vec![de()], None).await.unwrap();
+    let preview =
+        node.records.sharing.preview_share(&operator(), vec![(record, None)], vec![de()], None).await.unwrap();
     assert_eq!(preview.reached[0].missing, [Obstacle::VersionLost { record }.to_string()]);
     let view = node.approvals.approval(&approver(), &waiting).await.unwrap();
     let details = node.approvals.approval_details(&approver(), &view, 1).await.unwrap().details;
@@ -249,12 +255,13 @@ async fn replaced_evidence_takes_no_handover() {
     let node = node().await;
     let marking = json!({"tier": "restricted", "releasable_to": ["DE", "CA"]});
     let tape = json!({"title": "A tape", "marking": marking, "material": "audio"}).to_string();
-    let id = node.records.create_record(&operator(), RecordKind::Evidence, tape.as_bytes(), None).await.unwrap().id;
+    let id =
+        node.records.editor.create_record(&operator(), RecordKind::Evidence, tape.as_bytes(), None).await.unwrap().id;
     share(&node, id).await;
     let mut germany = restore(&node, id).await;
     let event = json!({"at": "2020-01-01T00:00:00Z", "from": "A clerk", "to": "The archive", "hash_checked": false})
         .to_string();
-    let hand_over = async || node.records.add_custody_event(&operator(), id, event.as_bytes()).await.map(drop);
+    let hand_over = async || node.records.sharing.add_custody_event(&operator(), id, event.as_bytes()).await.map(drop);
     assert_eq!(hand_over().await.unwrap_err().reason(), Reason::VersionLost);
     node.edit(id, &tape).await;
     hand_over().await.unwrap();
@@ -266,9 +273,9 @@ async fn a_record_that_was_withdrawn_after_the_backup_is_shown_so_and_can_be_wit
     let node = node().await;
     let record = shared(&node, "restricted").await;
     node.store.merge_late_erasures(&format!("{record} all\n"), comity_system::now()).await.unwrap();
-    assert_eq!(node.records.record(&operator(), record).await.unwrap().standing, RecordStanding::Withdrawn);
+    assert_eq!(node.records.reader.record(&operator(), record).await.unwrap().standing, RecordStanding::Withdrawn);
     assert!(situations(&node).await[0].contains_key(&AfterRestore::Withdrawn));
-    node.records.withdraw_record(&operator(), record, None).await.unwrap();
+    node.records.editor.withdraw_record(&operator(), record, None).await.unwrap();
     assert_eq!(situations(&node).await, []);
 }
 
@@ -297,7 +304,7 @@ async fn nothing_but_a_withdrawal_reaches_a_partner_before_its_report() {
     node.edit(edited, &text().replace("A title", "Another title")).await;
     let copy = later_copy(edited);
     let mut germany = first_call(&node).await;
-    node.records.withdraw_record(&operator(), withdrawn, None).await.unwrap();
+    node.records.editor.withdraw_record(&operator(), withdrawn, None).await.unwrap();
     assert_eq!(germany.fetch().await, [(withdrawn, RETRACTION)].into());
     report(&node, copy).await;
     assert_eq!(germany.fetch().await, [].into());
@@ -412,5 +419,5 @@ async fn an_edit_in_bulk_warns_that_it_lets_a_replaced_record_go_again() {
     let record = shared(&node, "restricted").await;
     restore(&node, record).await;
     save_in_bulk(&node, record, &text()).await;
-    assert_eq!(node.records.cautions_of_saved(&[record]).await.unwrap()[&record], [saved_again(record)]);
+    assert_eq!(node.records.cautions.cautions_of_saved(&[record]).await.unwrap()[&record], [saved_again(record)]);
 }

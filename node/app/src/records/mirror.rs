@@ -11,7 +11,7 @@ use comity_core::{RecordId, SpiffeId, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use crate::error::{AppError, InternalError};
-use crate::records::Records;
+use crate::records::reading::RecordReader;
 
 /// A cursor lasts this long after its last use.
 const CURSOR_DAYS: i64 = 90;
@@ -32,7 +32,7 @@ pub(super) enum Told {
 pub(super) type Changes = BTreeMap<RecordId, Told>;
 
 pub(super) struct Mirror {
-    records: Records,
+    records: RecordReader,
     basis: Basis,
     shown: BTreeMap<RecordId, u64>,
     /// Gone without a reason. A recall can arrive after its retraction.
@@ -77,7 +77,12 @@ enum Step {
 
 impl Mirror {
     /// An empty cursor stands for an empty mirror.
-    pub(super) async fn at(records: &Records, person: &SpiffeId, log: String, cursor: &str) -> Result<Self, AppError> {
+    pub(super) async fn at(
+        records: &RecordReader,
+        person: &SpiffeId,
+        log: String,
+        cursor: &str,
+    ) -> Result<Self, AppError> {
         let basis = Basis { person: person.clone(), clearance: clearance_of(records, person), log };
         let mut mirror = Self {
             records: records.clone(),
@@ -189,7 +194,7 @@ impl Mirror {
     }
 }
 
-fn clearance_of(records: &Records, person: &SpiffeId) -> u64 {
+fn clearance_of(records: &RecordReader, person: &SpiffeId) -> u64 {
     records.tokens.digest(&canonical::to_vec(&records.policies.clearance(person)))
 }
 

@@ -1,89 +1,38 @@
-//! What a person asks for: one record, or a page of them.
+//! Reads own records and partners' copies for a person, with who holds them.
 
-use comity_core::{FieldProblem, RecordId, RecordKind, SpiffeId, Violations};
+mod draft_pages;
+pub(crate) mod holders;
+mod own;
+pub(crate) mod pages;
+pub(crate) mod questions;
+mod references;
+pub(crate) mod related;
+pub(crate) mod shown;
+mod texts;
+mod views;
 
-use crate::boxed::boxed;
-use crate::error::AppError;
-use crate::records::shown::ShownRecord;
-use crate::records::view::{RecordFilter, RecordStanding};
-use crate::records::{Position, ROWS_PER_PAGE, Records};
+use comity_consensus::Consensus;
+use comity_store::NationalStore;
 
-/// A page of a list.
-#[derive(Debug, Clone)]
-pub struct RecordPage {
-    /// What this person may see, newest first: own records, then received ones.
-    pub records: Vec<ShownRecord>,
-    /// Where the next page begins; empty at the end.
-    pub next: String,
+use crate::cursor::Tokens;
+use crate::members::Members;
+use crate::policies::Policies;
+use crate::records::notes::RecordNotes;
+use crate::records::visibility::RecordVisibility;
+use crate::service::app_service;
+
+app_service! {
+    /// Reads own records and partners' copies for a person, with who holds them.
+    RecordReader
 }
 
-impl Records {
-    /// A record that this person may see.
-    ///
-    /// # Errors
-    /// It does not exist, or this person may not see it. Both give the same error.
-    #[boxed]
-    pub async fn record(&self, person: &SpiffeId, id: RecordId) -> Result<ShownRecord, AppError> {
-        let record = self.visible(person, id).await?;
-        self.show(person, record).await
-    }
-
-    /// Records that this person may see, newest first: own ones, then received ones. Hidden records do not make a page
-    /// shorter.
-    ///
-    /// # Errors
-    /// The token is not one that this node gave to this person, or the store cannot be read.
-    #[boxed]
-    pub async fn records(
-        &self,
-        person: &SpiffeId,
-        filter: &RecordFilter,
-        token: &str,
-        size: usize,
-    ) -> Result<RecordPage, AppError> {
-        let kind = filter.kind;
-        let about = filter.about.as_ref();
-        // A token is only good for the list for which it was made.
-        let about_text = about.map(ToString::to_string).unwrap_or_default();
-        let list = format!("{}/{about_text}", kind.map_or("", RecordKind::as_str));
-        let mut place = match token {
-            "" => Position::OWN,
-            token => self
-                .tokens
-                .open(&list, person.name(), token)
-                .map(Position::of)
-                .ok_or_else(|| Violations::one("page_token", FieldProblem::InvalidPageToken))?,
-        };
-        let related = match about {
-            Some(about) => Some(self.related(person, about, kind).await?),
-            None => None,
-        };
-        let mut records = Vec::new();
-        loop {
-            let rows = self.rows_from(person, filter, place).await?;
-            let is_last_step = rows.len() < ROWS_PER_PAGE;
-            for (position, record) in rows {
-                if filter.wants(&record)
-                    && related.as_ref().is_none_or(|it| it.has(&record))
-                    && let Some(shown) = self.show_in_list(person, &record)
-                {
-                    // A further visible record shows that there is another page.
-                    if records.len() >= size {
-                        let next = self.tokens.seal(&list, person.name(), place.number());
-                        return Ok(RecordPage { records, next });
-                    }
-                    records.push(shown);
-                }
-                place.below = Some(position);
-            }
-            if !is_last_step {
-                continue;
-            }
-            let wants_copies = filter.standing.is_none_or(|standing| standing == RecordStanding::Received);
-            if place.received || !wants_copies {
-                return Ok(RecordPage { records, next: String::new() });
-            }
-            place = Position::RECEIVED;
-        }
-    }
+/// The state that clones of [`RecordReader`] share.
+pub struct Fields {
+    pub(super) tokens: Tokens,
+    pub(super) members: Members,
+    pub(super) store: NationalStore,
+    pub(super) consensus: Consensus,
+    pub(super) policies: Policies,
+    pub(super) visibility: RecordVisibility,
+    pub(super) notes: RecordNotes,
 }

@@ -16,11 +16,13 @@ async fn an_edit_of_an_older_version_is_refused() {
     let (text, other_text) = (proposal("Second"), proposal("Third"));
     let second = node
         .records
+        .editor
         .update_record(&author, first.id, first.version, text.as_bytes(), crate::IfShared::EndShares)
         .await
         .unwrap();
     let refused = node
         .records
+        .editor
         .update_record(&author, first.id, first.version, other_text.as_bytes(), crate::IfShared::EndShares)
         .await;
     assert!(matches!(refused, Err(AppError::Conflict { reason: Reason::VersionChanged, .. })), "{refused:?}");
@@ -32,10 +34,10 @@ async fn a_request_id_makes_only_one_draft() {
     let (node, author) = (TestNode::new().await, operator());
     let (text, other_text) = (proposal("First"), proposal("Another"));
     let (kind, request) = (RecordKind::Proposal, || Some("request-1".to_owned()));
-    let first = node.records.create_record(&author, kind, text.as_bytes(), request()).await.unwrap();
-    let again = node.records.create_record(&author, kind, text.as_bytes(), request()).await.unwrap();
+    let first = node.records.editor.create_record(&author, kind, text.as_bytes(), request()).await.unwrap();
+    let again = node.records.editor.create_record(&author, kind, text.as_bytes(), request()).await.unwrap();
     assert_eq!(again.id, first.id);
-    let refused = node.records.create_record(&author, kind, other_text.as_bytes(), request()).await;
+    let refused = node.records.editor.create_record(&author, kind, other_text.as_bytes(), request()).await;
     assert!(matches!(refused, Err(AppError::Conflict { reason: Reason::RequestIdReused, .. })), "{refused:?}");
 }
 
@@ -43,9 +45,10 @@ async fn a_request_id_makes_only_one_draft() {
 async fn a_record_is_shared_only_with_parties_that_its_marking_names() {
     let (node, author) = (TestNode::new().await, operator());
     let text = proposal("For DE").replace(r#"["DE","CA"]"#, r#"["DE"]"#);
-    let id = node.records.create_record(&author, RecordKind::Proposal, text.as_bytes(), None).await.unwrap().id;
-    node.records.request_share(&author, vec![(id, None)], vec![member("DE")], None).await.unwrap();
-    let refused = node.records.request_share(&author, vec![(id, None)], vec![member("CA")], None).await.unwrap_err();
+    let id = node.records.editor.create_record(&author, RecordKind::Proposal, text.as_bytes(), None).await.unwrap().id;
+    node.records.sharing.request_share(&author, vec![(id, None)], vec![member("DE")], None).await.unwrap();
+    let refused =
+        node.records.sharing.request_share(&author, vec![(id, None)], vec![member("CA")], None).await.unwrap_err();
     assert!(refused.to_string().contains("does not name CA"), "{refused}");
 }
 
@@ -53,7 +56,7 @@ async fn a_record_is_shared_only_with_parties_that_its_marking_names() {
 async fn grants_and_recalls_cannot_be_drafted() {
     let node = TestNode::new().await;
     for kind in [RecordKind::Grant, RecordKind::Recall] {
-        let refused = node.records.create_record(&operator(), kind, b"{}", None).await.unwrap_err();
+        let refused = node.records.editor.create_record(&operator(), kind, b"{}", None).await.unwrap_err();
         assert!(refused.to_string().contains("is made by its own command"), "{refused}");
     }
 }
@@ -66,11 +69,11 @@ async fn evidence(node: &TestNode, handling: &str) -> RecordId {
     }
     let marking = format!(r#"{{"tier":"restricted","releasable_to":["DE"],"handling":"{handling}"}}"#);
     let text = format!(r#"{{"title":"A tape","marking":{marking},"material":"audio"}}"#);
-    node.records.create_record(&operator(), RecordKind::Evidence, text.as_bytes(), None).await.unwrap().id
+    node.records.editor.create_record(&operator(), RecordKind::Evidence, text.as_bytes(), None).await.unwrap().id
 }
 
 async fn share_with_de(node: &TestNode, id: RecordId, until: Option<Timestamp>) -> ApprovalRequest {
-    node.records.request_share(&operator(), vec![(id, None)], vec![member("DE")], until).await.unwrap()
+    node.records.sharing.request_share(&operator(), vec![(id, None)], vec![member("DE")], until).await.unwrap()
 }
 
 async fn grant_to_ca(
@@ -85,7 +88,7 @@ async fn grant_to_ca(
 
 async fn hand_over(node: &TestNode, id: RecordId, to: &str) -> Option<ApprovalRequest> {
     let event = format!(r#"{{"from":"Somebody","to":"{to}","at":"2020-01-01T00:00:00Z","hash_checked":false}}"#);
-    node.records.add_custody_event(&operator(), id, event.as_bytes()).await.unwrap()
+    node.records.sharing.add_custody_event(&operator(), id, event.as_bytes()).await.unwrap()
 }
 
 async fn receivers(node: &TestNode, id: RecordId) -> Vec<String> {

@@ -48,7 +48,7 @@ impl TaskServices {
         let records: Vec<RecordId> = items.keys().copied().collect();
         let mut visible = Vec::new();
         for step in records.chunks(ROWS_PER_PAGE) {
-            for (record, row) in self.records.visible_rows(of.person, step).await? {
+            for (record, row) in self.records.visibility.visible_rows(of.person, step).await? {
                 let title = Name::Title(record, row.document.title());
                 visible.extend(items.remove(&record).map(|item| item.named(title).marked(row.document.marking())));
             }

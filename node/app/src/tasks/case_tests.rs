@@ -42,7 +42,8 @@ fn in_days(days: u32) -> Date {
 async fn an_amendment_and_its_questions_are_open_on_the_entry_until_it_is_tabled() {
     let node = TestNode::with_rules(3).await;
     let (_, entry) = listed(&node).await;
-    let draft = node.records.create_amendment(&operator(), proposal("More").as_bytes(), None, &entry).await.unwrap().id;
+    let draft =
+        node.records.editor.create_amendment(&operator(), proposal("More").as_bytes(), None, &entry).await.unwrap().id;
     node.draft().await;
     for case in [CaseId::Entry(entry.clone()), CaseId::Proposal(draft)] {
         assert_eq!(open(&node, &operator(), case.clone()).await, [vec!["finish_draft"], vec![]]);
@@ -50,8 +51,10 @@ async fn an_amendment_and_its_questions_are_open_on_the_entry_until_it_is_tabled
     }
 
     let case = || CaseId::Entry(entry.clone());
-    node.approve(node.records.request_share(&operator(), vec![(draft, None)], vec![member("DE")], None).await.unwrap())
-        .await;
+    node.approve(
+        node.records.sharing.request_share(&operator(), vec![(draft, None)], vec![member("DE")], None).await.unwrap(),
+    )
+    .await;
     receive(&node, RecordKind::Opinion, 1, json!({"about": draft, "stance": "question", "text": "Why?"})).await;
     assert_eq!(open(&node, &operator(), case()).await, [["answer_question"], ["finish_draft"]]);
     assert_eq!(open(&node, &approver(), case()).await, [vec![], vec!["answer_question", "finish_draft"]]);
@@ -98,11 +101,16 @@ async fn no_hidden_link_is_followed() {
     let (hidden, entry) = listed(&node).await;
     let marking = json!({"tier": "restricted", "releasable_to": ["DE"]});
     let evidence = json!({"title": "A tape", "marking": marking, "material": "audio", "links": [hidden]}).to_string();
-    let evidence = node.records.create_record(&operator(), RecordKind::Evidence, evidence.as_bytes(), None).await;
-    let share =
-        node.records.request_share(&operator(), vec![(evidence.unwrap().id, None)], vec![member("DE")], None).await;
+    let evidence =
+        node.records.editor.create_record(&operator(), RecordKind::Evidence, evidence.as_bytes(), None).await;
+    let share = node
+        .records
+        .sharing
+        .request_share(&operator(), vec![(evidence.unwrap().id, None)], vec![member("DE")], None)
+        .await;
     node.approvals.ask(share.unwrap()).await.unwrap();
-    let draft = node.records.create_amendment(&operator(), proposal("More").as_bytes(), None, &entry).await.unwrap().id;
+    let draft =
+        node.records.editor.create_amendment(&operator(), proposal("More").as_bytes(), None, &entry).await.unwrap().id;
     node.approvals.ask(node.ballots.request_review(&operator(), entry.clone()).await.unwrap()).await.unwrap();
 
     assert_eq!(node.tasks.list(&low, &TaskFilter::default(), None, 100).await.unwrap().tasks.len(), 2);

@@ -24,11 +24,11 @@ impl TaskServices {
     pub(super) async fn ids_of_case(&self, person: &SpiffeId, id: &CaseId) -> Result<BTreeSet<String>, AppError> {
         let mut ids = vec![id.clone()];
         if let CaseId::Proposal(proposal) = id
-            && self.records.may_know(person, *proposal).await?
+            && self.records.visibility.may_know(person, *proposal).await?
         {
-            ids.extend(self.records.amended(*proposal).await?.map(CaseId::Entry));
+            ids.extend(self.records.editor.amended(*proposal).await?.map(CaseId::Entry));
         }
-        self.records.known_ids_of_cases(person, &ids).await
+        self.records.reader.known_ids_of_cases(person, &ids).await
     }
 
     /// Finds the items that are about one of the ids that were asked for, or about a record that refers to the case.
@@ -39,7 +39,8 @@ impl TaskServices {
         items: Vec<Item>,
     ) -> Result<SortedItems, AppError> {
         let indirect = items.iter().filter(|item| !item.is_about_any(of.about));
-        let concerning = self.records.concerning(of.person, indirect.flat_map(Item::records).collect(), case).await?;
+        let concerning =
+            self.records.reader.concerning(of.person, indirect.flat_map(Item::records).collect(), case).await?;
         let is_of_case =
             |item: &Item| item.is_about_any(of.about) || item.records().any(|id| concerning.found.contains(&id));
         let (of_case, mut of_unknown_case): (Vec<_>, Vec<_>) = items.into_iter().partition(is_of_case);
@@ -72,8 +73,8 @@ impl TaskServices {
         self.agreed_list.consensus().read(|list| proposals.retain(|id| list.ballot_of(*id).is_none()));
         proposals.retain(|id| id.originator() == of.own && !of.pending.sent.contains(id));
         let mut items = Vec::new();
-        for (proposal, row) in self.records.visible_rows(of.person, &proposals).await? {
-            let Some(entry) = self.records.amended(proposal).await? else { continue };
+        for (proposal, row) in self.records.visibility.visible_rows(of.person, &proposals).await? {
+            let Some(entry) = self.records.editor.amended(proposal).await? else { continue };
             let is_listed =
                 self.agreed_list.consensus().read(|list| list.entry(&entry).is_some_and(|it| it.is_listed()));
             let is_draft = matches!(row.state, RecordState::Draft | RecordState::Shared) && row.recalled.is_none();

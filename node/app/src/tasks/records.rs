@@ -20,8 +20,8 @@ use crate::inquiries::InquiryState;
 use crate::onward::OnwardState;
 use crate::policies::annulled::annulment_of;
 use crate::recalls::answer_statement;
-use crate::records::titles::RecordTitle;
-use crate::records::unfinished::WantedDrafts;
+use crate::records::drafting::unfinished::WantedDrafts;
+use crate::records::visibility::titles::RecordTitle;
 use crate::tasks::item::{Item, Name};
 use crate::tasks::services::{Asking, TaskServices};
 
@@ -49,7 +49,7 @@ impl TaskServices {
         let mut items = self.with_ticks(Tick::ApplicantTold, of, items).await?;
         for item in items.iter_mut().filter(|item| item.ticked.is_none()) {
             if let TaskKind::TellDelisted { entry, listed_as, .. } = &mut item.kind {
-                *listed_as = self.records.still_listed_as(of.person, entry).await?;
+                *listed_as = self.records.cautions.still_listed_as(of.person, entry).await?;
             }
         }
         Ok(items)
@@ -87,7 +87,7 @@ impl TaskServices {
 
     /// Returns one item for each proposal that has unanswered questions.
     pub(super) async fn questions(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
-        let questions = self.records.unanswered_questions(of.person).await?;
+        let questions = self.records.reader.unanswered_questions(of.person).await?;
         let titles = self.titles(of, questions.iter().map(|question| question.proposal)).await?;
         let mut items = BTreeMap::<RecordId, Item>::new();
         for question in questions {
@@ -103,7 +103,7 @@ impl TaskServices {
 
     pub(super) async fn drafts(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
         // These cannot be tabled any more.
-        let mut except = self.records.amendments_of_former_entries().await?;
+        let mut except = self.records.editor.amendments_of_former_entries().await?;
         except.extend(&of.pending.sent);
         let wanted = WantedDrafts {
             among: (!of.about.is_empty()).then(|| of.about.iter().filter_map(|id| id.parse().ok()).collect()),
@@ -112,7 +112,7 @@ impl TaskServices {
             ids_max: if of.is_grouped { DRAFTS_SEPARATE_MAX + 1 } else { usize::MAX },
         };
         let mut items = Vec::new();
-        for drafts in self.records.draft_proposals(of.person, wanted).await? {
+        for drafts in self.records.editor.draft_proposals(of.person, wanted).await? {
             for &proposal in &drafts.ids {
                 let item = Item::new(TaskKind::FinishDraft { proposal, author: drafts.author.clone() }, proposal);
                 items.push(item.named(Name::Record(proposal)).marked(&drafts.marking).grouped("", DRAFTS_SEPARATE_MAX));
@@ -142,7 +142,7 @@ impl TaskServices {
 
     /// The own proposals and evidence of annulled entries that partners have had, until they are recalled.
     pub(super) async fn annulled_records(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
-        let drafts = self.records.amendments_of_former_entries().await?;
+        let drafts = self.records.editor.amendments_of_former_entries().await?;
         let drafts: Vec<LinkTarget> = drafts.into_iter().map(LinkTarget::Record).collect();
         let origins = self.policies.annulled_origins(&drafts).await?;
         if origins.is_empty() {
@@ -153,9 +153,9 @@ impl TaskServices {
         ids.extend(targets.iter().filter_map(|it| if let LinkTarget::Record(id) = it { Some(*id) } else { None }));
         let mut items = Vec::new();
         for ids in Vec::from_iter(ids).chunks(ROWS_PER_STEP) {
-            for (record, row) in self.records.visible_rows(of.person, ids).await? {
+            for (record, row) in self.records.visibility.visible_rows(of.person, ids).await? {
                 // A link to a proposal that is hidden from the person gives them no task.
-                let links = self.records.visible_links(of.person, &row).await?;
+                let links = self.records.cautions.visible_links(of.person, &row).await?;
                 let annulment = annulment_of(&origins, record, &links).filter(|_| row.recalled.is_none());
                 let Some(Delisting { entry, at, .. }) = annulment else { continue };
                 let holders = self.store.outbox().ever_received(record).await.map_err(InternalError::Store)?;
@@ -184,7 +184,7 @@ impl TaskServices {
         of: &Asking<'_>,
         ids: impl Iterator<Item = RecordId>,
     ) -> Result<BTreeMap<RecordId, RecordTitle>, AppError> {
-        let titles = self.records.titles(of.person, &Vec::from_iter(ids)).await?;
+        let titles = self.records.visibility.titles(of.person, &Vec::from_iter(ids)).await?;
         Ok(titles.into_iter().map(|title| (title.id, title)).collect())
     }
 }

@@ -25,8 +25,8 @@ use crate::onward::OnwardReleases;
 use crate::pins::PinnedKeys;
 use crate::policies::Policies;
 use crate::recalls::Recalls;
-use crate::records::Records;
-use crate::records::approval_basis::Basis;
+use crate::records::services::RecordServices;
+use crate::records::visibility::approval_basis::Basis;
 use crate::tasks::item::Item;
 
 /// The rooms from which tasks are derived.
@@ -38,7 +38,7 @@ pub struct TaskServices {
     pub(crate) agreed_list: AgreedList,
     pub(crate) policies: Policies,
     pub(crate) pins: PinnedKeys,
-    pub(crate) records: Records,
+    pub(crate) records: RecordServices,
     pub(crate) delistings: Delistings,
     pub(crate) inquiries: Inquiries,
     pub(crate) onward: OnwardReleases,

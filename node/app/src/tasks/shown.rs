@@ -143,7 +143,7 @@ impl TaskServices {
             return Ok(());
         }
         let ids: Vec<RecordId> = unread.keys().copied().collect();
-        for title in self.records.titles(person, &ids).await? {
+        for title in self.records.visibility.titles(person, &ids).await? {
             if let Some(item) = unread.remove(&title.id) {
                 // The record may have got a higher marking since it was found.
                 *item = item.clone().marked(&title.marking).named(Name::Title(title.id, title.english));

@@ -26,7 +26,7 @@ impl TaskServices {
             if !of.about.is_empty() && !of.about.contains(party.as_str()) {
                 continue;
             }
-            let mut held = self.records.held_by(of.person, party, None, usize::MAX).await?;
+            let mut held = self.records.reader.held_by(of.person, party, None, usize::MAX).await?;
             held.retain(|it| matches!(it.holder.state, HolderState::Acknowledged | HolderState::Sent));
             let records = BTreeSet::from_iter(held.iter().map(|it| it.record));
             if records.is_empty() {
@@ -57,7 +57,7 @@ impl TaskServices {
         }
         let mut items = Vec::new();
         for (record, mut consents) in consents {
-            match self.records.visible(of.person, record).await {
+            match self.records.reader.visible(of.person, record).await {
                 Ok(RecordView::Received(copy)) => self.leave_out_renewed(record, &copy, &mut consents).await?,
                 Ok(RecordView::Own(_)) | Err(AppError::NotFound(_)) => {}
                 Err(error) => return Err(error),

@@ -42,7 +42,7 @@ async fn keys(node: &TestNode, person: &SpiffeId) -> Vec<String> {
 async fn tabled(node: &TestNode) -> String {
     let id = node.draft().await.id;
     node.approve(node.ballots.request_tabling(&operator(), id, None, None).await.unwrap()).await;
-    node.records.ballot_of(id).unwrap().to_string()
+    node.records.reader.ballot_of(id).unwrap().to_string()
 }
 
 /// Lets DE recall a record that this node had with this tier.
@@ -69,7 +69,7 @@ async fn a_task_passes_from_author_to_approver_and_returns_after_a_refusal() {
     assert_eq!([tasks(&node, &author).await, tasks(&node, &approver()).await], [vec!["finish_draft 1"], vec![]]);
 
     node.approvals.decide(&approver(), &ask().await.unwrap().approval.id, Decided::Yes(None)).await.unwrap();
-    let ballot = node.records.ballot_of(id).unwrap().to_string();
+    let ballot = node.records.reader.ballot_of(id).unwrap().to_string();
     assert_eq!(keys(&node, &author).await, [format!("ballot/{ballot}")]);
     let about = |id: String| TaskFilter { about: [id].into(), ..TaskFilter::default() };
     assert_eq!(page(&node, &author, about(id.to_string())).await.tasks[0].names, ["DOE, Ada"]);
@@ -83,7 +83,7 @@ async fn a_drafted_amendment_is_no_task_once_its_entry_has_left_the_list() {
     let node = TestNode::with_rules(4).await;
     for ground in ["mistaken_identity", "death"] {
         let entry = table(&node, node.draft().await.id, None).await;
-        node.records.create_amendment(&operator(), proposal("More").as_bytes(), None, &entry).await.unwrap();
+        node.records.editor.create_amendment(&operator(), proposal("More").as_bytes(), None, &entry).await.unwrap();
         assert_eq!(tasks(&node, &operator()).await, ["finish_draft 1"]);
         delist(&node, &entry, ground).await;
         assert_eq!(tasks(&node, &operator()).await, [""; 0], "{ground}");
@@ -97,7 +97,7 @@ async fn what_is_hidden_adds_ends_and_counts_no_task_and_shown_titles_are_logged
     node.approve(node.policies.request_table_of_people(&policy_officer(), people.as_bytes(), None).await.unwrap())
         .await;
     let open = proposal("Open").replace("confidential", "restricted");
-    let open = node.records.create_record(&low, RecordKind::Proposal, open.as_bytes(), None).await.unwrap().id;
+    let open = node.records.editor.create_record(&low, RecordKind::Proposal, open.as_bytes(), None).await.unwrap().id;
     let before = page(&node, &low, TaskFilter::default()).await;
     assert_eq!(before.tasks[0].touched, [comity_core::audit::access::AccessedResource::record(open, None).by("title")]);
 
@@ -107,7 +107,7 @@ async fn what_is_hidden_adds_ends_and_counts_no_task_and_shown_titles_are_logged
     }
     recalled(&node, 1, "confidential").await;
     let both = vec![(open, None), (hidden[0], None)];
-    let share = node.records.request_share(&operator(), both, vec![member("DE")], None).await.unwrap();
+    let share = node.records.sharing.request_share(&operator(), both, vec![member("DE")], None).await.unwrap();
     node.approvals.ask(share).await.unwrap();
     assert_eq!(format!("{:?}", page(&node, &low, TaskFilter::default()).await), format!("{before:?}"));
     assert!(!is_notified(&node, &low).await);
@@ -119,6 +119,7 @@ async fn what_is_hidden_adds_ends_and_counts_no_task_and_shown_titles_are_logged
     assert_eq!(page(&node, &operator(), each.clone()).await.tasks.len(), 11);
 
     node.records
+        .editor
         .create_record(
             &low,
             RecordKind::Proposal,
@@ -169,7 +170,7 @@ async fn listed(node: &TestNode, name: &str, until: Option<&str>) -> EntryId {
     let mut text: serde_json::Value = serde_json::from_str(&proposal(name).replace("DOE, Ada", name)).unwrap();
     text["subject"]["source_records"] = json!([{"list": "fr", "id": name}]);
     let (author, text) = (operator(), text.to_string());
-    let draft = node.records.create_record(&author, RecordKind::Proposal, text.as_bytes(), None).await.unwrap();
+    let draft = node.records.editor.create_record(&author, RecordKind::Proposal, text.as_bytes(), None).await.unwrap();
     let entry = table(node, draft.id, None).await;
     attach(node, &entry, name, until).await;
     entry

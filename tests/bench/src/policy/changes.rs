@@ -99,9 +99,14 @@ pub(super) async fn one(records: usize) -> Result<(Row, String), Problem> {
     let step = (field.ids.len() / EDITS).max(1);
     let edited: Vec<RecordId> = field.ids.iter().step_by(step).take(EDITS).copied().collect();
     for id in edited {
-        let version = field.node.records.record(&author, id).await?.version;
+        let version = field.node.records.reader.record(&author, id).await?.version;
         let begin = Instant::now();
-        field.node.records.update_record(&author, id, version, &document, comity_app::IfShared::EndShares).await?;
+        field
+            .node
+            .records
+            .editor
+            .update_record(&author, id, version, &document, comity_app::IfShared::EndShares)
+            .await?;
         queued += field.node.exchange.outbox_lag(field.partner, &Default::default()).await?.queued;
         let pulled = field.pull(begin).await?;
         took.push(begin.elapsed());

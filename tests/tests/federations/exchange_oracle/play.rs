@@ -148,8 +148,13 @@ impl Play {
             Step::Withdraw { record } => {
                 let Some(record) = self.chosen(record) else { return };
                 let test_node = self.test_node(record.by);
-                let done =
-                    test_node.node().records.withdraw_record(&test_node.operator, id(&record.id), None).await.unwrap();
+                let done = test_node
+                    .node()
+                    .records
+                    .editor
+                    .withdraw_record(&test_node.operator, id(&record.id), None)
+                    .await
+                    .unwrap();
                 assert!(matches!(done, Withdrawal::Done));
                 self.oracle.record_mut(&record.id).withdrawn = true;
             }
@@ -207,8 +212,12 @@ impl Play {
         let document = written(kind, self.serial, &marking, &links);
         let test_node = self.test_node(by);
         let bytes = document.whole.to_string();
-        let made =
-            test_node.node().records.create_record(&test_node.operator, kind.parse().unwrap(), bytes.as_bytes(), None);
+        let made = test_node.node().records.editor.create_record(
+            &test_node.operator,
+            kind.parse().unwrap(),
+            bytes.as_bytes(),
+            None,
+        );
         let row = made.await.unwrap();
         self.add_record(by, row.id, row.version.to_string(), kind, marking, (document.read, document.sources));
         self.oracle.record_mut(&row.id.to_string()).links = links;
@@ -251,6 +260,7 @@ impl Play {
         let row = test_node
             .node()
             .records
+            .editor
             .update_record(
                 &test_node.operator,
                 id(&record.id),
@@ -280,8 +290,12 @@ impl Play {
         let test_node = self.test_node(record.by);
         let codes = parties.iter().map(|party| code(*party)).collect();
         let wanted = vec![(id(&record.id), None)];
-        let asked =
-            test_node.node().records.request_share(&test_node.operator, wanted, codes, until.map(instant)).await;
+        let asked = test_node
+            .node()
+            .records
+            .sharing
+            .request_share(&test_node.operator, wanted, codes, until.map(instant))
+            .await;
         if too_late(&asked, until) {
             return;
         }
@@ -308,6 +322,7 @@ impl Play {
         let asked = test_node
             .node()
             .records
+            .sharing
             .request_opinion(&test_node.operator, id(&about), Stance::Question, Some(text.into()))
             .await
             .unwrap();
@@ -325,9 +340,12 @@ impl Play {
             "marking": marking.json(), "about": about, "entry": "CW-2026-0001", "received": "2026-01-12", "due": "2026-04-12",
         });
         let (records, kind, bytes) = (&test_node.node().records, DELISTING_REQUEST.parse().unwrap(), read.to_string());
-        let row = records.create_record(&test_node.operator, kind, bytes.as_bytes(), None).await.unwrap();
-        let asked =
-            records.request_share(&test_node.operator, vec![(row.id, None)], vec![code(owner)], None).await.unwrap();
+        let row = records.editor.create_record(&test_node.operator, kind, bytes.as_bytes(), None).await.unwrap();
+        let asked = records
+            .sharing
+            .request_share(&test_node.operator, vec![(row.id, None)], vec![code(owner)], None)
+            .await
+            .unwrap();
         test_node.approve(&asked).await;
         self.add_answer(by, &asked.action, DELISTING_REQUEST, marking, read, owner);
     }

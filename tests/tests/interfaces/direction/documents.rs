@@ -1,4 +1,4 @@
-//! A stored document cannot reach a handler of `api`, except as the type that `app/src/records/shown.rs` makes.
+//! A stored document cannot reach a handler of `api`, except as the type that `app/src/records/reading/shown.rs` makes.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;

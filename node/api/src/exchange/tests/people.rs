@@ -64,7 +64,7 @@ impl Desk {
             records.push(create(node, RecordKind::Evidence, &evidence).await);
         }
         let condition = ConditionChange::Add("Ask the witness first.".to_owned());
-        node.records.change_conditions(&operator(), records[0], condition).await.unwrap();
+        node.records.notes.change_conditions(&operator(), records[0], condition).await.unwrap();
         let began = comity_system::now().as_seconds();
         Self { records, entry, began }
     }
@@ -76,7 +76,7 @@ impl Desk {
 
     pub(super) async fn read(&self, node: &Node, record: usize) -> Option<ShownRecord> {
         let reader = person(node.members.member().as_str(), "operator", "desk-1");
-        match node.records.record(&reader, self.records[record]).await {
+        match node.records.reader.record(&reader, self.records[record]).await {
             Err(AppError::NotFound(_)) => None,
             read => Some(read.unwrap()),
         }
@@ -94,7 +94,7 @@ impl Desk {
         let asked = match request {
             Request::Share((record, party), until) => {
                 let records = vec![(self.records[record], None)];
-                node.records.request_share(author, records, vec![member(PARTIES[party])], time(until)).await?
+                node.records.sharing.request_share(author, records, vec![member(PARTIES[party])], time(until)).await?
             }
             Request::Grant((record, party), until) => {
                 let grant = NewGrant {
@@ -110,13 +110,15 @@ impl Desk {
             Request::Handover(record) => {
                 let event = json!({"at": "2020-01-01T00:00:00Z", "from": "A", "to": "A", "hash_checked": false});
                 let event = event.to_string();
-                let asked = node.records.add_custody_event(author, self.records[record], event.as_bytes()).await?;
+                let asked =
+                    node.records.sharing.add_custody_event(author, self.records[record], event.as_bytes()).await?;
                 let Some(asked) = asked else { return Ok(None) };
                 asked
             }
             Request::Correction(record) => {
                 let (shown, document) = self.retitled(node, record, number).await;
-                let asked = node.records.correct_record(author, shown.id, shown.version, document.as_bytes()).await?;
+                let asked =
+                    node.records.sharing.correct_record(author, shown.id, shown.version, document.as_bytes()).await?;
                 let Some(asked) = asked else { return Ok(None) };
                 asked
             }
@@ -135,6 +137,7 @@ impl Desk {
     pub(super) async fn edit(&self, node: &Node, record: usize, number: usize) -> Result<(), AppError> {
         let (shown, document) = self.retitled(node, record, number).await;
         node.records
+            .editor
             .update_record(&operator(), shown.id, shown.version, document.as_bytes(), comity_app::IfShared::EndShares)
             .await
             .map(drop)
@@ -224,5 +227,5 @@ async fn decide(node: &Node, asked: Result<ApprovalRequest, AppError>) -> Option
 }
 
 async fn create(node: &Node, kind: RecordKind, document: &Value) -> RecordId {
-    node.records.create_record(&operator(), kind, document.to_string().as_bytes(), None).await.unwrap().id
+    node.records.editor.create_record(&operator(), kind, document.to_string().as_bytes(), None).await.unwrap().id
 }

@@ -126,7 +126,9 @@ impl Run {
                 Err(why) => assert!(self.model.is_withdrawn(record), "an edit is refused: {why}"),
             },
             Step::Withdraw(record) => {
-                match refusal(self.fr().records.withdraw_record(&operator(), self.desk.records[record], None).await) {
+                match refusal(
+                    self.fr().records.editor.withdraw_record(&operator(), self.desk.records[record], None).await,
+                ) {
                     Ok(_) => self.model.withdraw(record),
                     Err(why) => assert!(self.model.is_withdrawn(record), "a withdrawal is refused: {why}"),
                 }

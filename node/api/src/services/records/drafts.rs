@@ -36,20 +36,20 @@ pub(super) async fn page(
     }
     let is_of_export = !is_export && !request.export.is_empty();
     if is_of_export {
-        ids = node.records.exported(&request.export).await.map_err(status::of)?;
+        ids = node.records.reader.exported(&request.export).await.map_err(status::of)?;
         if ids.is_empty() {
             return Ok(v1::ListDraftsResponse::default());
         }
     }
-    let page = node.records.drafts(&caller.peer.id, &ids, &request.page_token, size).await;
+    let page = node.records.reader.drafts(&caller.peer.id, &ids, &request.page_token, size).await;
     let (drafts, next_page_token) = page.map_err(status::of)?;
     if request.page_token.is_empty() && drafts.len() < ids.len() {
-        let left_out = node.records.drafts_left_out(&caller.peer.id, &ids).await.map_err(status::of)?;
+        let left_out = node.records.reader.drafts_left_out(&caller.peer.id, &ids).await.map_err(status::of)?;
         scope.touch_all(left_out.into_iter().map(|id| AccessedResource::record(id, None).by("left_out")));
     }
     if is_export && !request.export.is_empty() && !drafts.is_empty() {
         let ids = drafts.iter().map(|own| own.id).collect();
-        node.records.note_export(&caller.peer.id, &request.export, ids).await.map_err(status::of)?;
+        node.records.reader.note_export(&caller.peer.id, &request.export, ids).await.map_err(status::of)?;
     }
     // An export of hidden drafts looks like none.
     let is_of_export = is_of_export && !drafts.is_empty();
@@ -66,7 +66,7 @@ pub(super) async fn note_left_out(
     let ids = distinct_ids(&request.get_ref().ids)?;
     scope.touch_all(ids.iter().map(|id| AccessedResource::record(*id, None).by(NOTHING_SHOWN)));
     let note = move |node: Arc<Node>, person| async move {
-        node.records.note_left_out(&person, &ids).await.map_err(status::of)?;
+        node.records.reader.note_left_out(&person, &ids).await.map_err(status::of)?;
         Ok(v1::NoteLeftOutDraftsResponse {})
     };
     call.answer_once(note).await
@@ -88,15 +88,16 @@ pub(super) async fn save(
     check_count("drafts", drafts.len())?;
     let named: Vec<String> = drafts.iter().map(|draft| draft.id.clone()).collect();
     let edited: Vec<RecordId> = named.iter().filter_map(|id| id.parse().ok()).collect();
-    let last_copies = node.records.last_copies(&edited).await.map_err(status::of)?;
+    let last_copies = node.records.cautions.last_copies(&edited).await.map_err(status::of)?;
     ensure_may_edit(node, &caller, edited).await?;
     let drafts = drafts.into_iter().enumerate().map(write).collect::<Result<Vec<_>, _>>()?;
     let save = move |node: Arc<Node>, author| async move {
-        let (drafts, is_stored) = node.records.save_drafts(&author, drafts, check_only).await.map_err(status::of)?;
+        let (drafts, is_stored) =
+            node.records.editor.save_drafts(&author, drafts, check_only).await.map_err(status::of)?;
         let stored = |it: &DraftWritten| if let DraftWritten::Stored { id, .. } = it { Some(*id) } else { None };
         let ids = Vec::from_iter(drafts.iter().filter_map(stored));
-        let mut cautions = node.records.cautions_of_saved(&ids).await.map_err(status::of)?;
-        for ended in node.records.last_copies_ended_since(&last_copies).await.map_err(status::of)? {
+        let mut cautions = node.records.cautions.cautions_of_saved(&ids).await.map_err(status::of)?;
+        for ended in node.records.cautions.last_copies_ended_since(&last_copies).await.map_err(status::of)? {
             if let Some((record, _)) = ended.last_copy() {
                 cautions.entry(record).or_default().push(ended);
             }
@@ -173,7 +174,7 @@ pub(super) async fn ensure_may_edit(node: &Node, caller: &Caller, ids: Vec<Recor
     if node.pins.is_admitted(&caller.peer.id, caller.peer.logged.key) {
         return Ok(());
     }
-    match node.records.has_shared_or_tabled(&caller.peer.id, &ids).await.map_err(status::of)? {
+    match node.records.editor.has_shared_or_tabled(&caller.peer.id, &ids).await.map_err(status::of)? {
         true => Err(status::not_admitted(NotAdmitted::Restricted(Restriction::Drafting), &caller.peer)),
         false => Ok(()),
     }

@@ -27,7 +27,8 @@ impl RevocationTest for RevokedAt {
 
 async fn request_share(node: &TestNode, chain: &str) -> ApprovalView {
     let record = node.draft().await.id;
-    let asked = node.records.request_share(&operator(), vec![(record, None)], vec![member("DE")], None).await.unwrap();
+    let asked =
+        node.records.sharing.request_share(&operator(), vec![(record, None)], vec![member("DE")], None).await.unwrap();
     node.approvals.ask_by(&Author { id: operator(), chain: chain.to_owned() }, asked).await.unwrap()
 }
 

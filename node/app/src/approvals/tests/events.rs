@@ -76,6 +76,7 @@ impl Event {
                 let row = node.stored(record).await;
                 let document = String::from_utf8(row.document.to_json()).unwrap().replace("A title", "Another title");
                 node.records
+                    .editor
                     .update_record(author, record, row.version, document.as_bytes(), crate::IfShared::EndShares)
                     .await?;
             }
@@ -84,7 +85,7 @@ impl Event {
                     approved(node, Ok(asked)).await?;
                 }
             }
-            Self::Withdrawal => drop(node.records.withdraw_record(author, record, None).await?),
+            Self::Withdrawal => drop(node.records.editor.withdraw_record(author, record, None).await?),
             Self::Recall => {
                 drop(approved(node, node.recalls.request_recall(author, record, "Why.".into()).await).await?)
             }
@@ -195,5 +196,7 @@ impl Event {
 
 async fn share(node: &TestNode, record: RecordId, until: Option<Timestamp>) -> Result<(), AppError> {
     let both = vec![member("DE"), member("CA")];
-    approved(node, node.records.request_share(&operator(), vec![(record, None)], both, until).await).await.map(drop)
+    approved(node, node.records.sharing.request_share(&operator(), vec![(record, None)], both, until).await)
+        .await
+        .map(drop)
 }

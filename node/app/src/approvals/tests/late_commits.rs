@@ -36,7 +36,8 @@ impl Case {
     async fn new(is_in_set: bool) -> Self {
         let node = table::node().await;
         let row = node.draft().await;
-        let share = node.records.request_share(&operator(), vec![(row.id, None)], vec![member("DE")], None).await;
+        let share =
+            node.records.sharing.request_share(&operator(), vec![(row.id, None)], vec![member("DE")], None).await;
         node.approve(share.unwrap()).await;
         Partner::of(&node, "DE").fetch().await;
         let asked = match is_in_set {
@@ -70,18 +71,19 @@ impl Case {
     }
 
     async fn edit(&self) -> Result<(), AppError> {
-        let row = self.node.records.own_row(&operator(), self.record).await?;
+        let row = self.node.records.visibility.own_row(&operator(), self.record).await?;
         let document =
             proposal("A title").replace("DOE, Ada", &format!("ROE, Ben {}", "I".repeat(row.ordinal as usize)));
         self.node
             .records
+            .editor
             .update_record(&operator(), self.record, row.version, document.as_bytes(), crate::IfShared::EndShares)
             .await
             .map(drop)
     }
 
     async fn withdraw(&self) -> Result<(), AppError> {
-        self.node.records.withdraw_record(&operator(), self.record, None).await.map(drop)
+        self.node.records.editor.withdraw_record(&operator(), self.record, None).await.map(drop)
     }
 
     async fn by_two_people(&self, asked: Result<ApprovalRequest, AppError>) -> Result<ApprovalView, AppError> {
@@ -130,7 +132,7 @@ impl Case {
                 assert_eq!(approval.attempted_by, Some(approver()));
                 assert_eq!(self.tasks().await.len(), 1);
                 if let Some(edited) = row.filter(|row| row.version != self.version) {
-                    assert_eq!(self.node.records.own(&operator(), edited).await.unwrap().ballot, None);
+                    assert_eq!(self.node.records.reader.own(&operator(), edited).await.unwrap().ballot, None);
                 }
             }
             (Some(ballot), state) => {

@@ -90,7 +90,7 @@ async fn two_refusals_of_one_request_are_one_piece_of_news() {
     for _ in 0..2 {
         node.receive(fresh::record(member("DE"), RecordKind::DelistingRefusal).unwrap(), Some(&refusal)).await;
     }
-    let (events, _) = node.records.arrivals(&operator(), comity_system::now()).await.unwrap();
+    let (events, _) = node.records.visibility.arrivals(&operator(), comity_system::now()).await.unwrap();
     assert_eq!(events.iter().map(|event| event.kind).collect::<Vec<_>>(), [NewsKind::DelistingRefused]);
 }
 

@@ -141,8 +141,11 @@ impl Scene {
             | Row::TakeBack => {
                 let record = evidence(node, proposal.map(LinkTarget::Record)).await;
                 let until = "2090-01-01T00:00:00Z".parse().ok();
-                let asked =
-                    node.records.request_share(&operator(), vec![(record, None)], vec![member("DE")], until).await;
+                let asked = node
+                    .records
+                    .sharing
+                    .request_share(&operator(), vec![(record, None)], vec![member("DE")], until)
+                    .await;
                 approved(node, asked).await.unwrap();
                 scene.record = Some(record);
             }
@@ -155,7 +158,7 @@ impl Scene {
                 let record = draft(node).await;
                 approved(node, node.ballots.request_tabling(&operator(), record, None, None).await).await.unwrap();
                 scene.record = Some(record);
-                scene.ballot = node.records.ballot_of(record);
+                scene.ballot = node.records.reader.ballot_of(record);
             }
             Row::EndMeasure => drop(approved(node, ask(node, Row::AttachMeasure, &scene).await).await.unwrap()),
             Row::ErasureOfReasons => {
@@ -214,6 +217,7 @@ pub(super) async fn ask(node: &TestNode, row: Row, scene: &Scene) -> Result<Appr
     match row {
         Row::Renewal => {
             node.records
+                .sharing
                 .request_share(author, vec![(record(), None)], vec![de], "2099-01-01T00:00:00Z".parse().ok())
                 .await
         }
@@ -223,7 +227,7 @@ pub(super) async fn ask(node: &TestNode, row: Row, scene: &Scene) -> Result<Appr
         Row::Correction => {
             let row = node.stored(record()).await;
             let document = String::from_utf8(row.document.to_json()).unwrap().replace("A title", "A better title");
-            let asked = node.records.correct_record(author, row.id, row.version, document.as_bytes()).await?;
+            let asked = node.records.sharing.correct_record(author, row.id, row.version, document.as_bytes()).await?;
             asked.ok_or(AppError::NotFound("change"))
         }
         Row::Answer => node.inquiries.request_reply(author, (copy(), None), vec![(record(), None)]).await,
@@ -334,7 +338,7 @@ pub(super) async fn answer_request(
 
 pub(super) async fn hand_over(node: &TestNode, record: RecordId) -> Result<Option<ApprovalRequest>, AppError> {
     let event = json!({"at": "2020-01-01T00:00:00Z", "from": "A clerk", "to": "The archive", "hash_checked": false});
-    node.records.add_custody_event(&operator(), record, event.to_string().as_bytes()).await
+    node.records.sharing.add_custody_event(&operator(), record, event.to_string().as_bytes()).await
 }
 
 /// DE reports a version of a record that the store does not have.
@@ -357,14 +361,14 @@ pub(super) async fn listed(node: &TestNode) -> EntryId {
 pub(super) async fn draft(node: &TestNode) -> RecordId {
     let name = own_id(RecordKind::Proposal).to_string().replace(|letter: char| !letter.is_alphabetic(), "");
     let document = proposal("A title").replace("DOE", &name);
-    node.records.create_record(&operator(), RecordKind::Proposal, document.as_bytes(), None).await.unwrap().id
+    node.records.editor.create_record(&operator(), RecordKind::Proposal, document.as_bytes(), None).await.unwrap().id
 }
 
 async fn evidence(node: &TestNode, link: Option<LinkTarget>) -> RecordId {
     let marking = json!({"tier": "confidential", "releasable_to": ["DE", "CA"]});
     let links: Vec<_> = link.into_iter().collect();
     let document = json!({"title": "A title", "marking": marking, "material": "audio", "links": links}).to_string();
-    node.records.create_record(&operator(), RecordKind::Evidence, document.as_bytes(), None).await.unwrap().id
+    node.records.editor.create_record(&operator(), RecordKind::Evidence, document.as_bytes(), None).await.unwrap().id
 }
 
 fn dossier(entry: EntryId) -> NewDossier {

@@ -21,7 +21,7 @@ async fn a_lasting_text_with_a_whole_name_is_refused_with_another_wording() {
     let other = table(&node, draft(&node, &["RASHKO, Abu"], None).await, None).await;
     let tabled = draft(&node, &["ORSELL, Mira"], None).await;
     node.approve(node.ballots.request_tabling(&operator(), tabled, None, None).await.unwrap()).await;
-    let ballot = node.records.ballot_of(tabled).unwrap().to_string();
+    let ballot = node.records.reader.ballot_of(tabled).unwrap().to_string();
 
     let annul =
         async |text| motion(&node, json!({"delist": {"entry": own, "ground": "mistaken_identity"}}), text).await;

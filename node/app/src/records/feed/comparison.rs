@@ -7,9 +7,10 @@ use comity_core::{RecordId, SpiffeId, Timestamp};
 
 use crate::error::{AppError, InternalError};
 use crate::records::mirror::Mirror;
-use crate::records::shown::ShownRecord;
+use crate::records::reading::RecordReader;
+use crate::records::reading::shown::ShownRecord;
 use crate::records::view::{ReceivedCopy, RecordFilter, RecordView};
-use crate::records::{Position, ROWS_PER_PAGE, Records};
+use crate::records::{Position, ROWS_PER_PAGE};
 
 /// The bytes in which a record reaches the follower. It has changed if they have.
 pub type Encode = fn(ShownRecord) -> Vec<u8>;
@@ -24,7 +25,7 @@ enum Order {
 
 /// What one person's comparisons have found.
 pub(super) struct Comparison {
-    records: Records,
+    records: RecordReader,
     person: SpiffeId,
     encode: Encode,
     /// INVARIANT: it has only records that the person may see or was shown.
@@ -51,7 +52,7 @@ impl Sweep {
 }
 
 impl Comparison {
-    pub(super) fn new(records: &Records, person: &SpiffeId, encode: Encode) -> Self {
+    pub(super) fn new(records: &RecordReader, person: &SpiffeId, encode: Encode) -> Self {
         Self {
             records: records.clone(),
             person: person.clone(),
@@ -147,7 +148,7 @@ impl Comparison {
     }
 
     fn is_shown(&self, record: &RecordView) -> bool {
-        !record.is_taken_back() && self.records.may_see_view(&self.person, record)
+        !record.is_taken_back() && self.records.visibility.may_see_view(&self.person, record)
     }
 
     async fn compare_shown(&mut self, mirror: &Mirror, record: RecordView) -> Result<(), AppError> {
@@ -197,6 +198,6 @@ impl Comparison {
         let mut recalls =
             self.records.store.received_recalls().list(Some(id), 1).await.map_err(InternalError::Store)?;
         recalls.retain(|recall| recall.record == id);
-        Ok(!self.records.known_recalls(&self.person, recalls).await?.is_empty())
+        Ok(!self.records.visibility.known_recalls(&self.person, recalls).await?.is_empty())
     }
 }

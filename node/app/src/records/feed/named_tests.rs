@@ -62,7 +62,7 @@ fn evidence_on(target: RecordId, is_hidden: bool) -> String {
 }
 
 async fn create(node: &TestNode, kind: RecordKind, document: &str) -> RecordId {
-    node.records.create_record(&operator(), kind, document.as_bytes(), None).await.unwrap().id
+    node.records.editor.create_record(&operator(), kind, document.as_bytes(), None).await.unwrap().id
 }
 
 /// Does what a tick does, and the comparison of all records if the feed asks for one. Returns whether it did.
@@ -97,7 +97,7 @@ async fn play(steps: Vec<(Step, Index, bool)>) {
             Step::Evidence => _ = create(&node, RecordKind::Evidence, &evidence_on(target, false)).await,
             Step::Edit => node.edit(chosen, &proposal_of(is_hidden)).await,
             Step::Withdraw | Step::Erase => {
-                node.records.withdraw_record(&operator(), chosen, None).await.unwrap();
+                node.records.editor.withdraw_record(&operator(), chosen, None).await.unwrap();
                 if matches!(step, Step::Erase) && node.store.outbox().ever_received(chosen).await.unwrap().is_empty() {
                     node.erase(chosen).await;
                 }

@@ -52,7 +52,7 @@ async fn every_cursor_gives_exactly_the_difference_to_what_it_was_shown() {
     assert_eq!(news(&node, &mut of_both).await, [format!("NotStated {copy}"), format!("changed {own}")]);
     assert_eq!(news(&node, &mut of_empty).await, [format!("created {own}")]);
 
-    node.records.withdraw_record(&operator(), own, None).await.unwrap();
+    node.records.editor.withdraw_record(&operator(), own, None).await.unwrap();
     assert_eq!(news(&node, &mut cursor).await, [format!("Withdrawn {own}")]);
     node.erase(own).await;
     assert!(news(&node, &mut cursor).await.is_empty());
@@ -68,15 +68,16 @@ async fn a_hidden_record_moves_no_cursor_and_a_raised_one_goes_without_a_reason(
     news(&node, &mut cursor).await;
     let before = cursor.clone();
     let secret = proposal("Hidden").replace("confidential", "secret");
-    node.records.create_record(&senior, RecordKind::Proposal, secret.as_bytes(), None).await.unwrap();
+    node.records.editor.create_record(&senior, RecordKind::Proposal, secret.as_bytes(), None).await.unwrap();
     assert!(news(&node, &mut cursor).await.is_empty());
     assert_eq!(cursor, before);
 
     node.records
+        .editor
         .update_record(&senior, row.id, row.version, secret.as_bytes(), crate::IfShared::EndShares)
         .await
         .unwrap();
-    node.records.withdraw_record(&senior, row.id, None).await.unwrap();
+    node.records.editor.withdraw_record(&senior, row.id, None).await.unwrap();
     assert_eq!(news(&node, &mut cursor).await, [format!("NotStated {}", row.id)]);
 }
 
@@ -86,7 +87,7 @@ async fn another_caller_a_restore_and_another_clearance_start_again() {
     let mut open = node.record_feed(&operator(), "", encode).await.unwrap();
     let cursor = open.batch().await.unwrap().cursor;
     assert_eq!(node.record_feed(&approver(), &cursor, encode).await.unwrap_err().reason(), Reason::StartAgain);
-    let restored = Mirror::at(&node.records, &operator(), "another log".to_owned(), &cursor).await;
+    let restored = Mirror::at(&node.records.reader, &operator(), "another log".to_owned(), &cursor).await;
     assert_eq!(restored.err().unwrap().reason(), Reason::StartAgain);
     clear_only_senior_for_secrets(&node).await;
     assert_eq!(node.record_feed(&operator(), &cursor, encode).await.unwrap_err().reason(), Reason::StartAgain);
@@ -98,7 +99,7 @@ async fn a_slow_follower_does_not_get_what_was_withdrawn_meanwhile() {
     let node = TestNode::new().await;
     let first = node.draft().await.id;
     let mut feed = node.record_feed(&operator(), "", encode).await.unwrap();
-    node.records.withdraw_record(&operator(), first, None).await.unwrap();
+    node.records.editor.withdraw_record(&operator(), first, None).await.unwrap();
     assert!(feed.batch().await.unwrap().changes.is_empty());
     let second = node.draft().await.id;
     assert_eq!(in_words(&feed.wait().await.unwrap().unwrap()), [format!("created {second}")]);

@@ -34,6 +34,7 @@ impl Play {
             let page = test_node
                 .node()
                 .records
+                .reader
                 .records(&test_node.operator, &RecordFilter::default(), "", 1_000)
                 .await
                 .unwrap();

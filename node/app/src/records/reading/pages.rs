@@ -1,0 +1,90 @@
+//! What a person asks for: one record, or a page of them.
+
+use comity_core::{FieldProblem, RecordId, RecordKind, SpiffeId, Violations};
+
+use crate::boxed::boxed;
+use crate::error::AppError;
+use crate::records::reading::RecordReader;
+use crate::records::reading::shown::ShownRecord;
+use crate::records::view::{RecordFilter, RecordStanding};
+use crate::records::{Position, ROWS_PER_PAGE};
+
+/// A page of a list.
+#[derive(Debug, Clone)]
+pub struct RecordPage {
+    /// What this person may see, newest first: own records, then received ones.
+    pub records: Vec<ShownRecord>,
+    /// Where the next page begins; empty at the end.
+    pub next: String,
+}
+
+impl RecordReader {
+    /// A record that this person may see.
+    ///
+    /// # Errors
+    /// It does not exist, or this person may not see it. Both give the same error.
+    #[boxed]
+    pub async fn record(&self, person: &SpiffeId, id: RecordId) -> Result<ShownRecord, AppError> {
+        let record = self.visible(person, id).await?;
+        self.show(person, record).await
+    }
+
+    /// Records that this person may see, newest first: own ones, then received ones. Hidden records do not make a page
+    /// shorter.
+    ///
+    /// # Errors
+    /// The token is not one that this node gave to this person, or the store cannot be read.
+    #[boxed]
+    pub async fn records(
+        &self,
+        person: &SpiffeId,
+        filter: &RecordFilter,
+        token: &str,
+        size: usize,
+    ) -> Result<RecordPage, AppError> {
+        let kind = filter.kind;
+        let about = filter.about.as_ref();
+        // A token is only good for the list for which it was made.
+        let about_text = about.map(ToString::to_string).unwrap_or_default();
+        let list = format!("{}/{about_text}", kind.map_or("", RecordKind::as_str));
+        let mut place = match token {
+            "" => Position::OWN,
+            token => self
+                .tokens
+                .open(&list, person.name(), token)
+                .map(Position::of)
+                .ok_or_else(|| Violations::one("page_token", FieldProblem::InvalidPageToken))?,
+        };
+        let related = match about {
+            Some(about) => Some(self.related(person, about, kind).await?),
+            None => None,
+        };
+        let mut records = Vec::new();
+        loop {
+            let rows = self.rows_from(person, filter, place).await?;
+            let is_last_step = rows.len() < ROWS_PER_PAGE;
+            for (position, record) in rows {
+                if filter.wants(&record)
+                    && related.as_ref().is_none_or(|it| it.has(&record))
+                    && let Some(shown) = self.show_in_list(person, &record)
+                {
+                    // A further visible record shows that there is another page.
+                    if records.len() >= size {
+                        let next = self.tokens.seal(&list, person.name(), place.number());
+                        return Ok(RecordPage { records, next });
+                    }
+                    records.push(shown);
+                }
+                place.below = Some(position);
+            }
+            if !is_last_step {
+                continue;
+            }
+            let wants_copies = filter.standing.is_none_or(|standing| standing == RecordStanding::Received);
+            if place.received || !wants_copies {
+                return Ok(RecordPage { records, next: String::new() });
+            }
+            place = Position::RECEIVED;
+        }
+    }
+}

@@ -1,0 +1,122 @@
+//! The evidence and the incidents that belong to a record or an entry.
+
+use std::collections::BTreeSet;
+
+use comity_core::list::{Case, CaseId};
+use comity_core::records::document::LinkTarget;
+use comity_core::{RecordId, RecordKind, SpiffeId};
+
+use crate::error::AppError;
+use crate::policies::annulled::Amends;
+use crate::records::notes::early_links::VoidLinks;
+use crate::records::reading::RecordReader;
+use crate::records::view::{RecordFilter, RecordView};
+use crate::records::{Position, ROWS_PER_PAGE};
+
+/// INVARIANT: nothing belongs through a record that the person may not know of.
+#[derive(Debug)]
+pub(crate) struct Related {
+    about: LinkTarget,
+    /// Evidence belongs if it links to one of these.
+    pub(crate) targets: BTreeSet<LinkTarget>,
+    pub(crate) void: VoidLinks,
+    incidents: BTreeSet<RecordId>,
+}
+
+impl Related {
+    pub(crate) fn has(&self, record: &RecordView) -> bool {
+        record.about().is_some_and(|answered| LinkTarget::Record(answered) == self.about)
+            || self.incidents.contains(&record.id())
+            || self.has_any(&self.void.without(record))
+    }
+
+    /// Whether one of these links of an own record, in any of its versions, makes it belong.
+    pub(crate) fn has_by(&self, record: RecordId, links: &[LinkTarget]) -> bool {
+        links.iter().any(|link| self.targets.contains(link) && !self.void.has(record, link))
+    }
+
+    pub(crate) fn has_any(&self, links: &[LinkTarget]) -> bool {
+        links.iter().any(|link| self.targets.contains(link))
+    }
+}
+
+impl RecordReader {
+    /// Incidents are found only if `kind` asks for them, because all evidence must be read for that.
+    pub(crate) async fn related(
+        &self,
+        person: &SpiffeId,
+        about: &LinkTarget,
+        kind: Option<RecordKind>,
+    ) -> Result<Related, AppError> {
+        let targets = match about {
+            LinkTarget::Record(_) => vec![about.clone()],
+            LinkTarget::Entry(entry) => {
+                self.consensus.read(|list| link_targets(Case::of(list, &CaseId::Entry(entry.clone()))))
+            }
+        };
+        let hidden = self.visibility.hidden_among(person, &targets).await?;
+        let void = self.notes.void_links(&targets).await?;
+        let targets = targets.into_iter().filter(|target| !hidden.contains(target)).collect();
+        let mut related = Related { about: about.clone(), targets, void, incidents: BTreeSet::new() };
+        if kind == Some(RecordKind::Incident) {
+            for place in [Position::OWN, Position::RECEIVED] {
+                let evidence = self.all_of(person, RecordKind::Evidence, &|it| related.has(it), place).await?;
+                related
+                    .incidents
+                    .extend(evidence.iter().filter(|it| !it.is_taken_back()).flat_map(RecordView::incidents));
+            }
+        }
+        Ok(related)
+    }
+
+    /// These ids, and all others of their cases, with those of the amendments that are only drafted.
+    ///
+    /// INVARIANT: no reference is followed to a record that the person may not know of.
+    pub(crate) async fn known_ids_of_cases(
+        &self,
+        person: &SpiffeId,
+        of: &[CaseId],
+    ) -> Result<BTreeSet<String>, AppError> {
+        let mut ids = of.to_vec();
+        for id in of {
+            self.consensus.read(|list| ids.extend(Case::of(list, id).ids()));
+        }
+        let named: BTreeSet<String> = ids.iter().map(CaseId::to_string).collect();
+        for (draft, Amends { entry }) in self.notes.all_notes().await? {
+            ids.extend(draft.parse::<CaseId>().ok().filter(|_| named.contains(&entry.to_string())));
+        }
+        let record = |id: &CaseId| if let CaseId::Proposal(id) = id { Some(LinkTarget::Record(*id)) } else { None };
+        let hidden = self.visibility.hidden_among(person, &Vec::from_iter(ids.iter().filter_map(record))).await?;
+        let known = ids.iter().filter(|id| record(id).is_none_or(|record| !hidden.contains(&record)));
+        Ok(known.map(CaseId::to_string).collect())
+    }
+
+    /// Own or received records of a base kind that are wanted, and that the person may see.
+    pub(crate) async fn all_of(
+        &self,
+        person: &SpiffeId,
+        kind: RecordKind,
+        is_wanted: &(dyn Fn(&RecordView) -> bool + Sync),
+        mut place: Position,
+    ) -> Result<Vec<RecordView>, AppError> {
+        let mut found = Vec::new();
+        loop {
+            let rows = self.rows_from(person, &RecordFilter::of_kind(kind), place).await?;
+            place.below = rows.get(ROWS_PER_PAGE - 1).map(|(position, _)| *position);
+            found.extend(
+                rows.into_iter()
+                    .map(|(_, record)| record)
+                    .filter(|record| is_wanted(record) && self.visibility.may_see_view(person, record)),
+            );
+            if place.below.is_none() {
+                return Ok(found);
+            }
+        }
+    }
+}
+
+/// What records link to, if they are filed under a case.
+pub(crate) fn link_targets(case: Case<'_>) -> Vec<LinkTarget> {
+    let entries = case.entries.into_iter().map(LinkTarget::Entry);
+    entries.chain(case.proposals.into_iter().map(LinkTarget::Record)).collect()
+}

@@ -1,0 +1,58 @@
+//! Reads one record or one page of records for a person.
+
+use comity_core::{Marking, RecordId, RecordKind, SpiffeId};
+use comity_store::copies::StoredCopy;
+use comity_store::records::titles::Search;
+
+use crate::error::{AppError, InternalError};
+use crate::records::reading::RecordReader;
+use crate::records::view::{ReceivedCopy, RecordFilter, RecordView};
+use crate::records::{Position, ROWS_PER_PAGE};
+
+impl RecordReader {
+    /// The marking of a record that a person may see, own or received.
+    pub(crate) async fn marking_of(&self, person: &SpiffeId, record: RecordId) -> Result<Marking, AppError> {
+        Ok(self.visible(person, record).await?.marking().clone())
+    }
+
+    /// A record that this person may see, for the node's own use: it still has the links that are hidden from them.
+    pub(crate) async fn visible(&self, person: &SpiffeId, id: RecordId) -> Result<RecordView, AppError> {
+        if id.originator() == self.members.member() {
+            let row = self.visibility.own_row(person, id).await?;
+            return Ok(RecordView::Own(Box::new(self.own(person, row).await?)));
+        }
+        let stored = self.store.copies().get(id).await.map_err(InternalError::Store)?;
+        match stored.map(ReceivedCopy::read).transpose()? {
+            Some(copy) if self.visibility.may_see_copy(person, &copy) => Ok(RecordView::Received(Box::new(copy))),
+            _ => Err(AppError::NotFound(id.kind().as_str())),
+        }
+    }
+
+    pub(crate) async fn rows_from(
+        &self,
+        person: &SpiffeId,
+        filter: &RecordFilter,
+        place: Position,
+    ) -> Result<Vec<(u64, RecordView)>, AppError> {
+        let kind = filter.kind.map(RecordKind::base);
+        let may_want = |id, title: &str| filter.wants_name(id, title);
+        let search = Search { kind, below: place.below, limit: ROWS_PER_PAGE };
+        if place.received {
+            let copies = match filter.has_name() {
+                true => self.store.titles().received(search, &may_want).await,
+                false => self.store.copies().list(kind, place.below, ROWS_PER_PAGE).await,
+            };
+            let read = |copy: StoredCopy| {
+                let position = copy.position;
+                Ok((position, RecordView::Received(Box::new(ReceivedCopy::read(copy)?))))
+            };
+            return copies.map_err(InternalError::Store)?.into_iter().map(read).collect();
+        }
+        let rows = match filter.has_name() {
+            true => self.store.titles().own(search, &may_want).await,
+            false => self.store.records().list(kind, place.below, ROWS_PER_PAGE).await,
+        };
+        let own = self.own_all(person, rows.map_err(InternalError::Store)?).await?;
+        Ok(own.into_iter().map(|own| (own.row.position, RecordView::Own(Box::new(own)))).collect())
+    }
+}
