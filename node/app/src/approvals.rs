@@ -45,7 +45,7 @@ use tokio::sync::{Mutex, Notify};
 use crate::access_log::AccessLog;
 use crate::action::RevocationTest;
 use crate::agreed_list::AgreedList;
-use crate::ballots::Ballots;
+use crate::ballots::services::BallotServices;
 use crate::cursor::Tokens;
 use crate::delistings::Delistings;
 use crate::dossiers::Dossiers;
@@ -95,7 +95,7 @@ pub struct ApprovalServices {
     pub(crate) inquiries: Inquiries,
     pub(crate) onward: OnwardReleases,
     pub(crate) dossiers: Dossiers,
-    pub(crate) ballots: Ballots,
+    pub(crate) ballots: BallotServices,
     pub(crate) recalls: Recalls,
 }
 

@@ -21,7 +21,7 @@ use tokio::sync::watch;
 use crate::access_log::{AccessLog, LogSettings};
 use crate::agreed_list::AgreedList;
 use crate::approvals::{ApprovalServices, Approvals};
-use crate::ballots::Ballots;
+use crate::ballots::services::BallotServices;
 use crate::boxed::boxed;
 use crate::delistings::Delistings;
 use crate::dossiers::Dossiers;
@@ -110,7 +110,7 @@ pub struct Node {
     /// Evidence for prosecutors and courts, and what has changed since it was given.
     pub dossiers: Dossiers,
     /// Ballots, and this member's commands.
-    pub ballots: Ballots,
+    pub ballots: BallotServices,
     /// Recalls by this member and by partners.
     pub recalls: Recalls,
     /// Pages to partners and from them.
@@ -174,15 +174,7 @@ impl Node {
             policies.clone(),
             &records,
         );
-        let ballots = Ballots::new(
-            members.clone(),
-            store.clone(),
-            consensus.clone(),
-            access_log.clone(),
-            agreed_list.clone(),
-            &records,
-            delistings.clone(),
-        );
+        let ballots = BallotServices::new(&members, &store, &access_log, &agreed_list, &delistings, &records);
         let recalls = Recalls::new(
             members.clone(),
             (store.clone(), consensus.clone()),
@@ -227,7 +219,7 @@ impl Node {
             consensus.clone(),
             agreed_list.clone(),
             &records,
-            ballots.clone(),
+            &ballots,
             approvals.clone(),
         );
         let tasks = Tasks::new(tasks::TaskServices {

@@ -52,8 +52,12 @@ use tokio::sync::Notify;
 
 use crate::agreed_list::AgreedList;
 use crate::approvals::Approvals;
-use crate::ballots::Ballots;
-use crate::ballots::entry_cautions::GapsOfEntries;
+use crate::ballots::batches::BallotBatches;
+use crate::ballots::cautions::BallotCautions;
+use crate::ballots::cautions::entry_cautions::GapsOfEntries;
+use crate::ballots::planning::BallotPlanner;
+use crate::ballots::requests::BallotRequests;
+use crate::ballots::services::BallotServices;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::members::Members;
@@ -91,7 +95,10 @@ pub struct Fields {
     record_reader: RecordReader,
     record_editor: RecordEditor,
     record_cautions: RecordCautions,
-    ballots: Ballots,
+    ballot_planner: BallotPlanner,
+    ballot_requests: BallotRequests,
+    ballot_batches: BallotBatches,
+    ballot_cautions: BallotCautions,
     approvals: Approvals,
     kept: tokio::sync::Mutex<Option<Arc<kept::Joined>>>,
     pairs: Arc<tokio::sync::Mutex<KeptPairs>>,
@@ -247,7 +254,7 @@ impl OfficialLists {
         consensus: Consensus,
         agreed_list: AgreedList,
         records: &RecordServices,
-        ballots: Ballots,
+        ballots: &BallotServices,
         approvals: Approvals,
     ) -> Self {
         Self(KnownSync::new(Fields {
@@ -260,7 +267,10 @@ impl OfficialLists {
             record_reader: records.reader.clone(),
             record_editor: records.editor.clone(),
             record_cautions: records.cautions.clone(),
-            ballots,
+            ballot_planner: ballots.planner.clone(),
+            ballot_requests: ballots.requests.clone(),
+            ballot_batches: ballots.batches.clone(),
+            ballot_cautions: ballots.cautions.clone(),
             approvals,
             kept: tokio::sync::Mutex::default(),
             pairs: Arc::default(),

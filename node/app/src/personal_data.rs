@@ -16,7 +16,7 @@ use comity_names::{Fit, NameSearch};
 
 use self::reading::{AT_ONCE, Candidate, Candidates, Compared, EARLIER_VERSION, PersonalDataHit};
 use crate::ballots::BallotView;
-use crate::ballots::wording::reasons;
+use crate::ballots::reading::wording::reasons;
 use crate::boxed::boxed;
 use crate::error::AppError;
 use crate::node::Node;
@@ -137,7 +137,7 @@ impl Node {
         }
         let (mut count, mut below) = (0, None);
         loop {
-            let ballots = self.ballots.ballots(false, below, AT_ONCE).await?;
+            let ballots = self.ballots.reader.ballots(false, below, AT_ONCE).await?;
             let Some(last) = ballots.last() else { break };
             below = Some(last.ballot.leaf);
             for view in &ballots {

@@ -178,7 +178,7 @@ impl v1::audit_service_server::AuditService for Audits {
         request: Request<v1::GetAuditedBallotsRequest>,
     ) -> Result<Response<v1::GetAuditedBallotsResponse>, Status> {
         context(&request)?.1.touch(AccessedResource::resource(LOG_RESOURCE));
-        let ids = self.node.ballots.audited_ids(&request.get_ref().id);
+        let ids = self.node.ballots.reader.audited_ids(&request.get_ref().id);
         let is_case = request.get_ref().id.parse::<EntryId>().is_ok();
         let mut answer = v1::GetAuditedBallotsResponse::default();
         for id in ids.map_err(|error| status::renamed(error, "ballot", "id"))? {

@@ -42,7 +42,7 @@ fn whole_ballot(view: BallotView, scope: &AccessScope) -> Response<v1::Ballot> {
 impl Ballots {
     /// As [`whole_ballot`], with the consequences of each answer.
     fn with_answers(&self, view: BallotView, scope: &AccessScope) -> Response<v1::Ballot> {
-        let consequences = self.node.ballots.consequences(&view.ballot);
+        let consequences = self.node.ballots.cautions.consequences(&view.ballot);
         whole_ballot(view, scope).map(|ballot| convert::with_consequences(ballot, &consequences))
     }
 
@@ -61,7 +61,7 @@ impl Ballots {
             }
             bytes += view.text.len();
             last = Some(view.ballot.leaf);
-            let whole = self.node.ballots.ballot_view(&view.ballot.id.to_string()).await.map_err(status::of)?;
+            let whole = self.node.ballots.reader.ballot_view(&view.ballot.id.to_string()).await.map_err(status::of)?;
             ballots.push(whole_ballot(whole, scope).into_inner());
         }
         Ok(v1::ListBallotsResponse { ballots, next_page_token: next.map(|last| last.to_string()).unwrap_or_default() })
@@ -97,7 +97,7 @@ impl v1::ballot_service_server::BallotService for Ballots {
                 proposals.is_empty() || view.ballot.motion.proposal().is_some_and(|id| proposals.contains(&id));
             is_on_proposal && is_so && has_name() && (!request.missed_only || is_missed())
         };
-        let read = |below, count| self.node.ballots.ballots(open_only, below, count);
+        let read = |below, count| self.node.ballots.reader.ballots(open_only, below, count);
         let (found, next) = wanted(size, below, read, |view| view.ballot.leaf, is_wanted).await.map_err(status::of)?;
         if request.with_texts {
             return Ok(Response::new(self.with_texts(found, next, &scope).await?));
@@ -106,7 +106,7 @@ impl v1::ballot_service_server::BallotService for Ballots {
         let mut ballots = Vec::with_capacity(found.len());
         for view in found {
             if request.with_consequences {
-                let consequences = self.node.ballots.consequences_of_votes(&view.ballot);
+                let consequences = self.node.ballots.cautions.consequences_of_votes(&view.ballot);
                 ballots.push(convert::with_consequences(convert::ballot(view, false), &consequences));
                 // A page of 1,000 must not block the runtime.
                 tokio::task::yield_now().await;
@@ -120,9 +120,10 @@ impl v1::ballot_service_server::BallotService for Ballots {
 
     async fn get_ballot(&self, request: Request<v1::GetBallotRequest>) -> Result<Response<v1::Ballot>, Status> {
         let (caller, scope) = context(&request)?;
-        let found = self.node.ballots.ballot_view(&request.into_inner().id).await;
+        let found = self.node.ballots.reader.ballot_view(&request.into_inner().id).await;
         let found = found.map_err(|error| status::renamed(error, "ballot", "id"))?;
-        let cautions = self.node.ballots.cautions_of_ballot(&caller.peer.id, &found).await.map_err(status::of)?;
+        let cautions =
+            self.node.ballots.cautions.cautions_of_ballot(&caller.peer.id, &found).await.map_err(status::of)?;
         Ok(self
             .with_answers(found, &scope)
             .map(|ballot| v1::Ballot { cautions: convert::cautions(cautions), ..ballot }))
@@ -135,7 +136,7 @@ impl v1::ballot_service_server::BallotService for Ballots {
         let choice = convert::from_choice("choice", choice)?;
         let reason = Some(reason).filter(|r| !r.is_empty());
         let view = call
-            .ask_once(self.node.ballots.request_vote(&caller.peer.id, &ballot, choice, reason, correct))
+            .ask_once(self.node.ballots.requests.request_vote(&caller.peer.id, &ballot, choice, reason, correct))
             .await
             .map_err(status::of)?;
         Ok(asked(view, &scope))
@@ -145,7 +146,7 @@ impl v1::ballot_service_server::BallotService for Ballots {
         let (caller, scope) = context(&request)?;
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let v1::TableMotionRequest { motion_json, statement, .. } = request.into_inner();
-        let ask = self.node.ballots.request_motion(&caller.peer.id, &motion_json, statement);
+        let ask = self.node.ballots.requests.request_motion(&caller.peer.id, &motion_json, statement);
         let view = call.ask_once(ask).await.map_err(status::of)?;
         Ok(asked(view, &scope))
     }
@@ -164,11 +165,11 @@ impl v1::ballot_service_server::BallotService for Ballots {
             }
         };
         let acknowledge = move |node: Arc<Node>, author| async move {
-            let found = node.ballots.acknowledge_ballot(&author, &ballot, signed).await.map_err(status::of)?;
+            let found = node.ballots.requests.acknowledge_ballot(&author, &ballot, signed).await.map_err(status::of)?;
             Ok(v1::GetBallotRequest { id: found.ballot.id.to_string() })
         };
         let acknowledged = call.answer_once(acknowledge).await?;
-        let found = self.node.ballots.ballot_view(&acknowledged.id).await.map_err(status::of)?;
+        let found = self.node.ballots.reader.ballot_view(&acknowledged.id).await.map_err(status::of)?;
         Ok(self.with_answers(found, &scope))
     }
 
@@ -177,7 +178,7 @@ impl v1::ballot_service_server::BallotService for Ballots {
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let v1::PlaceHoldRequest { ballot, reason, .. } = request.into_inner();
         let view = call
-            .ask_once(self.node.ballots.request_hold(&caller.peer.id, &ballot, reason))
+            .ask_once(self.node.ballots.requests.request_hold(&caller.peer.id, &ballot, reason))
             .await
             .map_err(status::of)?;
         Ok(asked(view, &scope))
@@ -189,7 +190,7 @@ impl v1::ballot_service_server::BallotService for Ballots {
         let v1::ExtendHoldRequest { ballot, holder, .. } = request.into_inner();
         let holder: MemberId = convert::parse("holder", &holder)?;
         let view = call
-            .ask_once(self.node.ballots.request_hold_extension(&caller.peer.id, &ballot, holder))
+            .ask_once(self.node.ballots.requests.request_hold_extension(&caller.peer.id, &ballot, holder))
             .await
             .map_err(status::of)?;
         Ok(asked(view, &scope))
@@ -199,7 +200,7 @@ impl v1::ballot_service_server::BallotService for Ballots {
         let (caller, scope) = context(&request)?;
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let view = call
-            .ask_once(self.node.ballots.request_hold_lifting(&caller.peer.id, &request.into_inner().ballot))
+            .ask_once(self.node.ballots.requests.request_hold_lifting(&caller.peer.id, &request.into_inner().ballot))
             .await
             .map_err(status::of)?;
         Ok(asked(view, &scope))
@@ -210,7 +211,7 @@ impl v1::ballot_service_server::BallotService for Ballots {
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let v1::ObjectRequest { ballot, reason, .. } = request.into_inner();
         let view = call
-            .ask_once(self.node.ballots.request_objection(&caller.peer.id, &ballot, reason))
+            .ask_once(self.node.ballots.requests.request_objection(&caller.peer.id, &ballot, reason))
             .await
             .map_err(status::of)?;
         Ok(asked(view, &scope))
@@ -223,7 +224,7 @@ impl v1::ballot_service_server::BallotService for Ballots {
         let (caller, scope) = context(&request)?;
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let view = call
-            .ask_once(self.node.ballots.request_withdrawal(&caller.peer.id, &request.into_inner().ballot))
+            .ask_once(self.node.ballots.requests.request_withdrawal(&caller.peer.id, &request.into_inner().ballot))
             .await
             .map_err(status::of)?;
         Ok(asked(view, &scope))

@@ -72,9 +72,10 @@ impl v1::set_service_server::SetService for Sets {
                 amends: parse_optional(&format!("proposals[{index}].amends"), &proposal.amends)?,
             });
         }
-        let mut set = self.node.ballots.request_tablings(&caller.peer.id, proposals).await.map_err(status::of)?;
+        let mut set =
+            self.node.ballots.batches.request_tablings(&caller.peer.id, proposals).await.map_err(status::of)?;
         if is_filter {
-            self.node.ballots.leave_out_annulled(&caller.peer.id, &mut set).await.map_err(status::of)?;
+            self.node.ballots.cautions.leave_out_annulled(&caller.peer.id, &mut set).await.map_err(status::of)?;
         }
         self.requested(call, set, &scope).await
     }
@@ -88,11 +89,12 @@ impl v1::set_service_server::SetService for Sets {
         let set = self
             .node
             .ballots
+            .batches
             .request_votes(&caller.peer.id, (ballots, BallotClass::new(delistings)), choice, reason, correct)
             .await;
         let mut set = set.map_err(status::of)?;
         if is_filter {
-            self.node.ballots.leave_out_annulled(&caller.peer.id, &mut set).await.map_err(status::of)?;
+            self.node.ballots.cautions.leave_out_annulled(&caller.peer.id, &mut set).await.map_err(status::of)?;
         }
         self.requested(call, set, &scope).await
     }
@@ -104,7 +106,8 @@ impl v1::set_service_server::SetService for Sets {
         let (caller, scope) = context(&request)?;
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let v1::WithdrawBallotsRequest { ballots, delistings, .. } = request.into_inner();
-        let set = self.node.ballots.request_withdrawals(&caller.peer.id, ballots, BallotClass::new(delistings)).await;
+        let set =
+            self.node.ballots.batches.request_withdrawals(&caller.peer.id, ballots, BallotClass::new(delistings)).await;
         self.requested(call, set.map_err(status::of)?, &scope).await
     }
 
@@ -121,7 +124,7 @@ impl v1::set_service_server::SetService for Sets {
             let ended = ended.map_or_else(|| parse("ended", &request.ended), Ok)?;
             measures.push((parse(&field("entry"), &item.entry)?, parse(&field("measure"), &item.measure)?, ended));
         }
-        let set = self.node.ballots.request_measure_ends(&caller.peer.id, measures).await;
+        let set = self.node.ballots.batches.request_measure_ends(&caller.peer.id, measures).await;
         self.requested(call, set.map_err(status::of)?, &scope).await
     }
 
@@ -140,7 +143,13 @@ impl v1::set_service_server::SetService for Sets {
                 convert::from_measure(&field, measure)?,
             ));
         }
-        let set = self.node.ballots.request_measure_attachments(&caller.peer.id, measures).await.map_err(status::of)?;
+        let set = self
+            .node
+            .ballots
+            .batches
+            .request_measure_attachments(&caller.peer.id, measures)
+            .await
+            .map_err(status::of)?;
         self.requested(call, set, &scope).await
     }
 
@@ -152,8 +161,13 @@ impl v1::set_service_server::SetService for Sets {
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let v1::ReviewEntriesRequest { entries, reasons, .. } = request.into_inner();
         let reasons = crate::convert::from_review_reasons(reasons)?;
-        let mut set =
-            self.node.ballots.request_reviews(&caller.peer.id, entry_ids(&entries)?).await.map_err(status::of)?;
+        let mut set = self
+            .node
+            .ballots
+            .batches
+            .request_reviews(&caller.peer.id, entry_ids(&entries)?)
+            .await
+            .map_err(status::of)?;
         if let Some(asked) = set.asked {
             set.asked = Some(self.node.approvals.with_reasons(asked, reasons).await.map_err(status::of)?);
         }
@@ -168,7 +182,7 @@ impl v1::set_service_server::SetService for Sets {
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let v1::TableDelistingsRequest { entries, ground, statement, .. } = request.into_inner();
         let (entries, ground) = (entry_ids(&entries)?, parse("ground", &ground)?);
-        let set = self.node.ballots.request_delistings(&caller.peer.id, entries, ground, statement);
+        let set = self.node.ballots.batches.request_delistings(&caller.peer.id, entries, ground, statement);
         self.requested(call, set.await.map_err(status::of)?, &scope).await
     }
 
@@ -179,7 +193,7 @@ impl v1::set_service_server::SetService for Sets {
         let (caller, scope) = context(&request)?;
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let v1::ObjectToDelistingsRequest { ballots, reason, .. } = request.into_inner();
-        let set = self.node.ballots.request_objections(&caller.peer.id, ballots, reason);
+        let set = self.node.ballots.batches.request_objections(&caller.peer.id, ballots, reason);
         self.requested(call, set.await.map_err(status::of)?, &scope).await
     }
 
@@ -201,10 +215,11 @@ impl v1::set_service_server::SetService for Sets {
             ballots.push(BallotToAcknowledge { ballot: item.ballot, signed });
         }
         // They are noted first, because some may be acknowledged although the call fails.
-        let named: BTreeSet<_> = ballots.iter().filter_map(|it| self.node.ballots.ballot_id(&it.ballot)).collect();
+        let named: BTreeSet<_> =
+            ballots.iter().filter_map(|it| self.node.ballots.reader.ballot_id(&it.ballot)).collect();
         scope.touch_all(named.into_iter().map(|id| AccessedResource::resource(id.to_string())));
         let acknowledge = move |node: Arc<Node>, author| async move {
-            let done = node.ballots.acknowledge_ballots(&author, ballots, class).await.map_err(status::of)?;
+            let done = node.ballots.requests.acknowledge_ballots(&author, ballots, class).await.map_err(status::of)?;
             Ok(v1::AcknowledgeBallotsResponse {
                 acknowledged: done
                     .acknowledged

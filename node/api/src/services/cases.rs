@@ -23,7 +23,7 @@ impl v1::case_service_server::CaseService for Cases {
     async fn get_case(&self, request: Request<v1::GetCaseRequest>) -> Result<Response<v1::Case>, Status> {
         let (caller, scope) = context(&request)?;
         let id: CaseId = convert::parse("id", &request.into_inner().id)?;
-        let case = self.node.ballots.case(&id).await;
+        let case = self.node.ballots.reader.case(&id).await;
         if let CaseId::Proposal(proposal) = id {
             // The answer has nothing of the record itself, which need not exist.
             let is_known = case.as_ref().is_ok_and(|case| !case.ballots.is_empty())
@@ -49,7 +49,7 @@ impl v1::case_service_server::CaseService for Cases {
             member: convert::parse_optional("member", &member)?,
             lines_max: convert::limit("limit", limit, LINES_DEFAULT, PAGE_MAX)?,
         };
-        let (lines, incomplete) = self.node.ballots.news(&caller.peer.id, filter).await.map_err(status::of)?;
+        let (lines, incomplete) = self.node.ballots.reader.news(&caller.peer.id, filter).await.map_err(status::of)?;
         // A ballot has the id of its proposal, also for those who may not see that.
         let records = lines.iter().filter_map(|line| line.event.record);
         scope.touch_all(records.map(|record| AccessedResource::record(record, None).by("no_title")));

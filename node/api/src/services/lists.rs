@@ -88,7 +88,7 @@ impl v1::list_service_server::ListService for Lists {
         let entry = self.node.agreed_list.entry(&id).await.map_err(status::of);
         let entry = entry.inspect_err(|_| scope.touch(AccessedResource::resource(id.to_string())))?;
         let network = self.node.agreed_list.network().await.map_err(status::of)?;
-        let naming = self.node.ballots.naming_annulled(false).await.map_err(status::of)?;
+        let naming = self.node.ballots.reader.naming_annulled(false).await.map_err(status::of)?;
         let ties = network.ties(&id).iter().take(TIES_MAX).map(tie).collect();
         Ok(Response::new(v1::Entry { ties, ..with_annulled(entry, true, &naming, &scope) }))
     }
@@ -115,7 +115,7 @@ impl v1::list_service_server::ListService for Lists {
             request.ids.iter().map(|id| convert::parse("ids", id)).collect::<Result<_, _>>()?;
         let mut naming = BTreeMap::new();
         if request.to_amend {
-            naming = self.node.ballots.naming_annulled(true).await.map_err(status::of)?;
+            naming = self.node.ballots.reader.naming_annulled(true).await.map_err(status::of)?;
             ids = naming.keys().filter(|id| ids.is_empty() || ids.contains(id)).cloned().collect();
             if ids.is_empty() {
                 return Ok(Response::new(v1::ListEntriesResponse {
@@ -124,7 +124,7 @@ impl v1::list_service_server::ListService for Lists {
                 }));
             }
         } else if !ids.is_empty() {
-            naming = self.node.ballots.naming_annulled(false).await.map_err(status::of)?;
+            naming = self.node.ballots.reader.naming_annulled(false).await.map_err(status::of)?;
         }
         let among = &EntriesAmong {
             listed: matches!(request.status.as_str(), "" | "listed"),
@@ -237,7 +237,7 @@ impl v1::list_service_server::ListService for Lists {
             || status::field("measure", FieldProblem::Required.explained("is missing: specify the measure to attach"));
         let measure = convert::from_measure("measure", request.measure.ok_or_else(missing)?)?;
         let asked = call
-            .ask_once(self.node.ballots.request_measure_attachment(&caller.peer.id, entry, measure))
+            .ask_once(self.node.ballots.requests.request_measure_attachment(&caller.peer.id, entry, measure))
             .await
             .map_err(status::of)?;
         Ok(pending(asked, &scope))
@@ -251,7 +251,7 @@ impl v1::list_service_server::ListService for Lists {
         let measure = convert::parse("measure", &request.measure)?;
         let ended = convert::parse("ended", &request.ended)?;
         let asked = call
-            .ask_once(self.node.ballots.request_measure_end(&caller.peer.id, entry, measure, ended))
+            .ask_once(self.node.ballots.requests.request_measure_end(&caller.peer.id, entry, measure, ended))
             .await
             .map_err(status::of)?;
         Ok(pending(asked, &scope))
@@ -264,7 +264,7 @@ impl v1::list_service_server::ListService for Lists {
         let entry = entry_id("entry", &entry, &scope)?;
         let reasons = convert::from_review_reasons(reasons)?;
         let ask = async {
-            let asked = self.node.ballots.request_review(&caller.peer.id, entry).await?;
+            let asked = self.node.ballots.requests.request_review(&caller.peer.id, entry).await?;
             self.node.approvals.with_reasons(asked, reasons).await
         };
         Ok(pending(call.ask_once(ask).await.map_err(status::of)?, &scope))

@@ -64,7 +64,12 @@ impl v1::member_service_server::MemberService for Members {
             .map(|(i, signature)| convert::signature(&format!("signatures[{i}]"), signature))
             .collect::<Result<_, _>>()?;
         let asked = call
-            .ask_once(self.node.ballots.request_key_change(&caller.peer.id, payload_type, payload, signatures))
+            .ask_once(self.node.ballots.submitter.request_key_change(
+                &caller.peer.id,
+                payload_type,
+                payload,
+                signatures,
+            ))
             .await;
         let asked = asked.map_err(status::of)?;
         Ok(pending(asked, &scope))
@@ -79,7 +84,7 @@ impl v1::member_service_server::MemberService for Members {
         scope.touch(AccessedResource::resource("keys"));
         let envelope = request.into_inner().envelope;
         let submit = |node: Arc<Node>, _| async move {
-            let leaf = node.ballots.submit_signed(envelope).await.map_err(status::of)?;
+            let leaf = node.ballots.submitter.submit_signed(envelope).await.map_err(status::of)?;
             Ok(v1::SubmitSignedResponse { leaf })
         };
         Ok(Response::new(call.answer_once(submit).await?))

@@ -377,9 +377,9 @@ impl v1::record_service_server::RecordService for Records {
         let amends = parse_optional("amends", &request.amends)?;
         let ask = async {
             if request.confirm_base {
-                self.node.ballots.confirm_base(&caller.peer.id, id, expected, amends.clone()).await?;
+                self.node.ballots.requests.confirm_base(&caller.peer.id, id, expected, amends.clone()).await?;
             }
-            self.node.ballots.request_tabling(&caller.peer.id, id, expected, amends).await
+            self.node.ballots.requests.request_tabling(&caller.peer.id, id, expected, amends).await
         };
         let asked = call.ask_once(ask).await.map_err(status::of)?;
         Ok(pending(asked, &scope))

@@ -59,7 +59,7 @@ impl Approvals {
             if !texts.is_empty() {
                 self.agreed_list.suppress(entry, texts).await?;
                 self.agreed_list.note_relistings_of_annulled(entry, texts).await?;
-                self.ballots.note_mentions(entry, texts).await?;
+                self.ballots.reader.note_mentions(entry, texts).await?;
             }
             annulled.pop();
         }

@@ -5,8 +5,8 @@ use comity_core::list::{Ballot, BallotId, EntryId, ListState, is_ballot_of_annul
 
 use crate::approvals::Approvals;
 use crate::ballots::erased::has_lost_subject;
+use crate::ballots::requests::tabling::LISTED_ALREADY;
 use crate::ballots::subject_name;
-use crate::ballots::tabling::LISTED_ALREADY;
 use crate::error::AppError;
 
 /// Whether an action is about an annulled entry, or about one of its ballots or proposals.
@@ -46,7 +46,7 @@ impl Approvals {
     pub(super) fn ballots_named_in(&self, summary: &str) -> Vec<BallotId> {
         let Some((_, others)) = summary.split_once(LISTED_ALREADY) else { return Vec::new() };
         let digits = others.split("ballot ").skip(1).filter_map(|rest| Some(rest.split_once(" (")?.0));
-        digits.filter_map(|digits| Some(self.ballots.ballot(digits).ok()?.id)).collect()
+        digits.filter_map(|digits| Some(self.ballots.reader.ballot(digits).ok()?.id)).collect()
     }
 
     /// `others` is like `CW-2026-0001 (DOE, Ada), ballot 0123456789 (DOE, A.)`.

@@ -48,7 +48,7 @@ impl Approvals {
             );
         }
         // Without the key or a quorum, nothing is struck or sent.
-        self.ballots.ensure_decision_key().await?;
+        self.ballots.submitter.ensure_decision_key().await?;
         self.agreed_list.read_barrier_for_set().await?;
         if outcome.is_none() {
             self.ensure_not_too_early(set, &decision).await?;
@@ -66,7 +66,7 @@ impl Approvals {
     /// Keeps a set pending if nothing of it can be done now, but something later. Otherwise it would fail for good.
     async fn ensure_not_too_early(&self, set: &BatchAction, decision: &BatchDecision) -> Result<(), AppError> {
         let kept = Vec::from_iter((1..=set.items().len()).filter(|number| !decision.struck.contains(number)));
-        let obstacles = self.ballots.obstacles_to_all(set, &kept).await?.unwrap_or_default();
+        let obstacles = self.ballots.planner.obstacles_to_all(set, &kept).await?.unwrap_or_default();
         let Some(error) = obstacles.into_iter().find(|error| error.reason().will_pass()) else { return Ok(()) };
         let problem = format!("no item can be done yet, so nothing was approved: {error}");
         Err(AppError::Precondition { reason: error.reason(), problem })
@@ -104,7 +104,7 @@ impl Approvals {
         people: BTreeMap<usize, Vec<EnvelopeSignature>>,
     ) -> Result<(Outcome, usize), AppError> {
         self.mark_struck_drafts(approver, id, set).await?;
-        self.ballots.carry_out_set(id, set, people).await?;
+        self.ballots.batches.carry_out_set(id, set, people).await?;
         self.outcome_of_set(id, set).await
     }
 

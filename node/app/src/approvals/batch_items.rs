@@ -19,8 +19,8 @@ use crate::approvals::batch_signing::ensure_items_exist;
 use crate::approvals::ineffective::IneffectiveReason;
 use crate::approvals::shown::Shown;
 use crate::approvals::view::ToSign;
-use crate::ballots::batch_items::{BatchItem, Next};
-use crate::ballots::entry_cautions::GapsOfEntries;
+use crate::ballots::cautions::entry_cautions::GapsOfEntries;
+use crate::ballots::planning::batch_items::{BatchItem, Next};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::records::notes::stored::VisibleSets;
@@ -134,7 +134,10 @@ impl Approvals {
         let (mut items, mut attention) = if is_pending {
             self.waiting_items(person, &view, set, &asked.into_iter().collect(), &query.gaps).await?
         } else {
-            (self.ballots.set_items(set, &self.item_states(id).await?, &asked, |_| false).await?, BTreeMap::new())
+            (
+                self.ballots.planner.set_items(set, &self.item_states(id).await?, &asked, |_| false).await?,
+                BTreeMap::new(),
+            )
         };
         let mut sets = VisibleSets::new();
         for found in attention.values_mut().flatten() {
@@ -195,7 +198,11 @@ impl Approvals {
             let has_effect =
                 set.class() == BallotClass::Delistings && item.prepared().is_some() && !query.without_texts;
             page.push(ItemView {
-                consequences: if has_effect { self.ballots.consequences_of_command(&item.action) } else { Vec::new() },
+                consequences: if has_effect {
+                    self.ballots.cautions.consequences_of_command(&item.action)
+                } else {
+                    Vec::new()
+                },
                 number: item.number,
                 name: item.name().to_owned(),
                 id,

@@ -9,7 +9,7 @@ use comity_store::approvals::ApprovalSignature;
 
 use crate::approvals::Approvals;
 use crate::approvals::view::{ApprovalView, BatchDecision};
-use crate::ballots::batch_items::BatchItem;
+use crate::ballots::planning::batch_items::BatchItem;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 
@@ -50,7 +50,7 @@ impl Approvals {
         decision: &BatchDecision,
     ) -> Result<BTreeMap<usize, Vec<EnvelopeSignature>>, AppError> {
         let mut people = BTreeMap::new();
-        if !self.ballots.needs_personal_signatures() {
+        if !self.ballots.submitter.needs_personal_signatures() {
             return Ok(people);
         }
         let id = &waiting.approval.id;
@@ -79,7 +79,7 @@ impl Approvals {
         let (mut kept, at) = (BTreeMap::new(), comity_system::now());
         for item in items {
             let Some((prepared, signature)) = item.prepared().zip(signatures.get(&item.number)) else { continue };
-            let person = self.ballots.ensure_signed_by(who, &prepared.command, signature)?;
+            let person = self.ballots.submitter.ensure_signed_by(who, &prepared.command, signature)?;
             kept.insert(item.number, ApprovalSignature { person, keyid: signature.keyid, sig: signature.sig, at });
             tokio::task::yield_now().await;
         }

@@ -18,8 +18,8 @@ use comity_store::records::RecordState;
 use super::*;
 use crate::approvals::batch_items::{ItemQuery, ItemView};
 use crate::approvals::view::{BatchDecision, Decided};
-use crate::ballots::acknowledgements::BallotToAcknowledge;
-use crate::ballots::batch_requests::{AskedSet, ProposalToTable};
+use crate::ballots::batches::batch_requests::{AskedSet, ProposalToTable};
+use crate::ballots::requests::acknowledgements::BallotToAcknowledge;
 use crate::test_node::{TestNode, approver, operator, person, policy_officer, proposal};
 
 const NAMES: [&str; 4] = ["ORLANTE, Mira", "DAHAN, Karim", "SEFTON, Tarek", "QUIBELL, Yusuf"];
@@ -44,7 +44,7 @@ async fn drafts(node: &TestNode, names: &[&str]) -> Vec<RecordId> {
 
 async fn request_tabling(node: &TestNode, ids: &[RecordId]) -> Result<AskedSet, AppError> {
     let proposals = ids.iter().map(|id| ProposalToTable { id: *id, expected: None, amends: None }).collect();
-    node.ballots.request_tablings(&operator(), proposals).await
+    node.ballots.batches.request_tablings(&operator(), proposals).await
 }
 
 async fn store(node: &TestNode, set: AskedSet) -> String {
@@ -106,7 +106,7 @@ async fn a_changed_draft_fails_alone_and_a_struck_one_is_not_tabled() {
     assert_eq!(failure(&ended[2]), Some(Reason::VersionChanged));
     let decided = Details::from_json(&ended[2].details).unwrap().new_text().unwrap();
     assert_eq!([ended[2].name.as_str(), decided.subject.primary_name()], [NAMES[2]; 2]);
-    assert_eq!(node.ballots.ballots(true, None, 10).await.unwrap().len(), 2);
+    assert_eq!(node.ballots.reader.ballots(true, None, 10).await.unwrap().len(), 2);
     assert_eq!(
         (node.stored(ids[0]).await.state, node.stored(ids[1]).await.state),
         (RecordState::Tabled, RecordState::Draft)
@@ -181,9 +181,13 @@ async fn a_higher_marking_another_author_and_bare_common_grounds_need_attention(
 
     let action = request_tabling(&node, &ids[..1]).await.unwrap().asked.unwrap().action;
     let Action::Set(set) = &action else { panic!("{action:?}") };
-    let (items, all) = node.ballots.compared_items(set, &[].into(), &[].into(), &[1].into()).await.unwrap();
-    let attention =
-        node.ballots.attention((&operator(), &policy_officer()), &items, &all, &Default::default()).await.unwrap();
+    let (items, all) = node.ballots.batches.compared_items(set, &[].into(), &[].into(), &[1].into()).await.unwrap();
+    let attention = node
+        .ballots
+        .cautions
+        .attention((&operator(), &policy_officer()), &items, &all, &Default::default())
+        .await
+        .unwrap();
     assert_eq!(attention[&1], [CautionCode::OtherAuthor { author: operator().to_string() }]);
 }
 
@@ -191,11 +195,12 @@ async fn a_higher_marking_another_author_and_bare_common_grounds_need_attention(
 async fn a_draft_of_an_amendment_is_an_amendment_alone_as_in_a_set() {
     let (node, author) = (TestNode::new().await, operator());
     let ballots = tabled(&node, &NAMES[..1]).await;
-    node.approve(node.ballots.request_vote(&author, &ballots[0], Choice::Yes, None, false).await.unwrap()).await;
+    node.approve(node.ballots.requests.request_vote(&author, &ballots[0], Choice::Yes, None, false).await.unwrap())
+        .await;
     let entry = node.agreed_list.entries(None, false, 1).await.unwrap().remove(0).entry.id;
     let draft =
         node.records.editor.create_amendment(&author, document(NAMES[1]).as_bytes(), None, &entry).await.unwrap();
-    let alone = node.ballots.request_tabling(&author, draft.id, None, None).await.unwrap();
+    let alone = node.ballots.requests.request_tabling(&author, draft.id, None, None).await.unwrap();
     for asked in [alone, request_tabling(&node, &[draft.id]).await.unwrap().asked.unwrap()] {
         assert!(matches!(asked.action.commands(), [CommandAction::Table { amends: Some(it), .. }] if *it == entry));
     }
@@ -205,17 +210,25 @@ async fn a_draft_of_an_amendment_is_an_amendment_alone_as_in_a_set() {
 async fn a_set_of_votes_has_only_listings_and_a_closed_ballot_fails_alone() {
     let (node, author) = (TestNode::new().await, operator());
     let mut ballots = tabled(&node, &NAMES[..3]).await;
-    let motion = node.ballots.request_motion(&author, br#"{"suspend":{"target":"DE"}}"#, "The reasons.".to_owned());
+    let motion =
+        node.ballots.requests.request_motion(&author, br#"{"suspend":{"target":"DE"}}"#, "The reasons.".to_owned());
     node.approve(motion.await.unwrap()).await;
-    ballots.push(node.ballots.ballots(true, None, 1).await.unwrap()[0].ballot.id.to_string());
+    ballots.push(node.ballots.reader.ballots(true, None, 1).await.unwrap()[0].ballot.id.to_string());
     ballots.push(ballots[0][..10].to_owned());
     let to_acknowledge =
         ballots[2..4].iter().map(|id| BallotToAcknowledge { ballot: id.clone(), signed: None }).collect();
-    let left = node.ballots.acknowledge_ballots(&author, to_acknowledge, BallotClass::Listings).await.unwrap().left_out;
+    let left = node
+        .ballots
+        .requests
+        .acknowledge_ballots(&author, to_acknowledge, BallotClass::Listings)
+        .await
+        .unwrap()
+        .left_out;
     assert_eq!((left[0].reason, left[1].reason), (Reason::NoSilence, Reason::NotAListing));
 
     let set = node
         .ballots
+        .batches
         .request_votes(&author, (ballots.clone(), BallotClass::Listings), Choice::Yes, None, false)
         .await
         .unwrap();
@@ -223,13 +236,14 @@ async fn a_set_of_votes_has_only_listings_and_a_closed_ballot_fails_alone() {
     let id = store(&node, set).await;
     assert_eq!(node.approvals.approvals(&author, false, Some(&ballots[1]), "", 10).await.unwrap().0.len(), 1);
     assert!(node.approvals.approvals(&author, false, Some(&ballots[3]), "", 10).await.unwrap().0.is_empty());
-    node.approve(node.ballots.request_vote(&author, &ballots[1], Choice::No, None, false).await.unwrap()).await;
+    node.approve(node.ballots.requests.request_vote(&author, &ballots[1], Choice::No, None, false).await.unwrap())
+        .await;
     let shown = items(&node, &id).await;
     assert_eq!(shown[0].attention, [CautionCode::BallotClosed { outcome: BallotOutcome::RejectedByVotes }]);
     // That the other votes decide is said once.
     assert!(shown[1..].iter().all(|item| item.attention.is_empty()));
     let action = node.approvals.approval(&approver(), &id).await.unwrap().action;
-    let said = node.ballots.consequences_of_action(&action).await;
+    let said = node.ballots.cautions.consequences_of_action(&action).await;
     assert_eq!(said, [Consequence::Votes { adopted: 2, rejected: 0, open: 0, refused: 1 }]);
 
     let done = node.approve_with(&id, BatchDecision::default()).await.unwrap();
@@ -244,6 +258,7 @@ async fn a_measure_id_is_used_once_in_a_set() {
     let ballots = tabled(&node, &NAMES[..2]).await;
     node.approve(
         node.ballots
+            .batches
             .request_votes(&author, (ballots, BallotClass::Listings), Choice::Yes, None, false)
             .await
             .unwrap()
@@ -259,7 +274,7 @@ async fn a_measure_id_is_used_once_in_a_set() {
         (entries[entry].entry.id.clone(), serde_json::from_str(&json).unwrap())
     };
     let measures = vec![measure(0, "m-1"), measure(0, "m-1"), measure(1, "m-1"), measure(1, "m-2")];
-    let set = node.ballots.request_measure_attachments(&author, measures).await.unwrap();
+    let set = node.ballots.batches.request_measure_attachments(&author, measures).await.unwrap();
     assert_eq!(reasons(&set), [Reason::MeasureIdUsed]);
     let done = node.approve_with(&store(&node, set).await, BatchDecision::default()).await.unwrap();
     assert_eq!(done.set.unwrap().counts, BatchCounts { items: 2, done: 2, not_done: 0, struck: 0 });
@@ -275,14 +290,18 @@ async fn after_a_crash_the_rest_is_done_once_and_submitted_items_cannot_be_struc
         (node.approvals.store.approvals(), node.approvals.approval(&approver(), &id).await.unwrap().action);
     stored.claim_set(&id, &approver(), [4].into(), comity_system::now()).await.unwrap();
     stored.mark_submitted(&id, vec![1, 2]).await.unwrap();
-    node.ballots.submit(node.ballots.prepare(&action.commands()[0]).await.unwrap(), Vec::new()).await.unwrap();
+    node.ballots
+        .submitter
+        .submit(node.ballots.submitter.prepare(&action.commands()[0]).await.unwrap(), Vec::new())
+        .await
+        .unwrap();
     stored.put_back(&id, Some(Outcome::Interrupted)).await.unwrap();
     edit(&node, ids[0]).await;
 
     assert_eq!(node.approve_with(&id, striking(&[2])).await.unwrap_err().reason(), Reason::ApprovalUnderway);
     let done = node.approve_with(&id, BatchDecision::default()).await.unwrap();
     assert_eq!(done.set.unwrap().counts, BatchCounts { items: 4, done: 3, not_done: 0, struck: 1 });
-    assert_eq!(node.ballots.ballots(false, None, 10).await.unwrap().len(), 3);
+    assert_eq!(node.ballots.reader.ballots(false, None, 10).await.unwrap().len(), 3);
 }
 
 #[tokio::test]
@@ -389,7 +408,7 @@ async fn a_set_of_several_steps_is_carried_out_whole() {
     let ids = drafts(&node, &[NAMES[0]; 130]).await;
     let done = node.approve_with(&waiting_tablings(&node, &ids).await, striking(&[130])).await.unwrap();
     assert_eq!(done.set.unwrap().counts, BatchCounts { items: 130, done: 129, not_done: 0, struck: 1 });
-    assert_eq!(node.ballots.ballots(true, None, 200).await.unwrap().len(), 129);
+    assert_eq!(node.ballots.reader.ballots(true, None, 200).await.unwrap().len(), 129);
 }
 
 #[tokio::test]

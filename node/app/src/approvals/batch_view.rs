@@ -10,8 +10,8 @@ use comity_store::approvals::{Approval, ApprovalState};
 
 use crate::approvals::Approvals;
 use crate::approvals::view::{ApprovalView, BatchView};
-use crate::ballots::batch_items::BatchItem;
-use crate::ballots::entry_cautions::GapsOfEntries;
+use crate::ballots::cautions::entry_cautions::GapsOfEntries;
+use crate::ballots::planning::batch_items::BatchItem;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 
@@ -60,8 +60,9 @@ impl Approvals {
         gaps: &GapsOfEntries,
     ) -> Result<(Vec<BatchItem>, BTreeMap<usize, Vec<CautionCode>>), AppError> {
         let states = self.item_states(&view.approval.id).await?;
-        let (items, comparison) = self.ballots.compared_items(set, &states, &view.basis.newest, asked).await?;
-        let attention = self.ballots.attention((person, &view.approval.author), &items, &comparison, gaps).await?;
+        let (items, comparison) = self.ballots.batches.compared_items(set, &states, &view.basis.newest, asked).await?;
+        let attention =
+            self.ballots.cautions.attention((person, &view.approval.author), &items, &comparison, gaps).await?;
         Ok((items, attention))
     }
 
@@ -78,7 +79,7 @@ impl Approvals {
     /// In the order of their numbers.
     pub(super) async fn all_items(&self, id: &str, set: &BatchAction) -> Result<Vec<BatchItem>, AppError> {
         let numbers: Vec<usize> = (1..=set.items().len()).collect();
-        self.ballots.set_items(set, &self.item_states(id).await?, &numbers, |_| true).await
+        self.ballots.planner.set_items(set, &self.item_states(id).await?, &numbers, |_| true).await
     }
 }
 

@@ -125,7 +125,7 @@ impl Approvals {
         self.keep_entry_text(waiting).await?;
         let refused = self.store.approvals().refuse(&waiting.approval.id, person, why, comity_system::now()).await?;
         if refused.late_effect.is_some() {
-            self.ballots.stop_sending(waiting.action.commands()).await?;
+            self.ballots.submitter.stop_sending(waiting.action.commands()).await?;
         }
         self.view_after_change(person, refused, Depth::List).await
     }

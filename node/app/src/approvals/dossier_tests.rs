@@ -173,8 +173,11 @@ async fn a_later_delisting_is_on_the_cover_and_an_annulment_ends_the_dossier() {
         let id = ask(&node, &entry).await.unwrap();
         approve(&node, &id).await.unwrap();
         let motion = json!({ "delist": { "entry": entry, "ground": ground } }).to_string();
-        adopt(&node, node.ballots.request_motion(&operator(), motion.as_bytes(), "Reasons.".into()).await.unwrap())
-            .await;
+        adopt(
+            &node,
+            node.ballots.requests.request_motion(&operator(), motion.as_bytes(), "Reasons.".into()).await.unwrap(),
+        )
+        .await;
         let expected = if ground.annuls() { Err(Reason::EntryOffTheList) } else { Ok(true) };
         assert_eq!(write(&node, operator(), &id, |_| ()).await.map(|index| index.contains("DELISTED")), expected);
         assert_eq!(ask(&node, &entry).await.err(), expected.err());
@@ -289,7 +292,11 @@ async fn each_change_after_the_writing_is_a_task_until_somebody_who_sees_it_tick
     assert_eq!(refused.unwrap_err().reason(), Reason::NotFound);
     node.tasks.tick(&operator(), Tick::AuthorityTold, tasks.into_iter().collect(), false).await.unwrap();
     let motion = json!({ "delist": { "entry": entry, "ground": "mistaken_identity" } }).to_string();
-    adopt(&node, node.ballots.request_motion(&operator(), motion.as_bytes(), "Reasons.".into()).await.unwrap()).await;
+    adopt(
+        &node,
+        node.ballots.requests.request_motion(&operator(), motion.as_bytes(), "Reasons.".into()).await.unwrap(),
+    )
+    .await;
     assert_eq!(open(&senior).await.1, [DossierChange::Annulled { entry }, DossierChange::NewEvidence { record }]);
     node.tasks.tick(&senior, Tick::AuthorityTold, open(&senior).await.0.into_iter().collect(), false).await.unwrap();
     node.records.editor.withdraw_record(&senior, record, None).await.unwrap();
@@ -386,7 +393,11 @@ async fn an_authority_that_heard_of_a_relisting_is_told_of_its_end_whichever_tex
         assert_eq!(relisting.change, DossierChange::ListedAgain { entry: again.clone() });
         node.tasks.tick(&operator(), Tick::AuthorityTold, [relisting.task].into(), false).await.unwrap();
         let erasure = json!({ "erase_texts": { "entry": entry, "count": 1 } }).to_string();
-        adopt(&node, node.ballots.request_motion(&operator(), erasure.as_bytes(), "Why.".into()).await.unwrap()).await;
+        adopt(
+            &node,
+            node.ballots.requests.request_motion(&operator(), erasure.as_bytes(), "Why.".into()).await.unwrap(),
+        )
+        .await;
         delist(&node, &again, ground).await;
         let end = last_change().await;
         let (DossierChange::Annulled { entry } | DossierChange::Delisted { entry, .. }) = &end.change else {
@@ -415,8 +426,11 @@ async fn an_untold_relisting_outlasts_the_texts_that_show_it() {
         let consensus = node.agreed_list.consensus();
         let erase_first_text = async |entry: &EntryId| {
             let erasure = json!({ "erase_texts": { "entry": entry, "count": 1 } }).to_string();
-            adopt(&node, node.ballots.request_motion(&operator(), erasure.as_bytes(), "Why.".into()).await.unwrap())
-                .await;
+            adopt(
+                &node,
+                node.ballots.requests.request_motion(&operator(), erasure.as_bytes(), "Why.".into()).await.unwrap(),
+            )
+            .await;
             let text = consensus.read(|list| list.entry_texts(entry).digests[0]);
             node.agreed_list.erase_earlier_text(text).await.unwrap();
         };

@@ -30,7 +30,7 @@ async fn a_proposal_is_kept_while_an_approval_or_its_ballot_needs_it() {
     for reason in [" ", "Ada Doe is somebody else."] {
         assert_eq!(refusal(&node, id, reason).await, Some(Reason::FieldInvalid));
     }
-    let asked = node.ballots.request_tabling(&operator(), id, None, None).await.unwrap();
+    let asked = node.ballots.requests.request_tabling(&operator(), id, None, None).await.unwrap();
     let approval = node.approvals.ask(asked).await.unwrap().approval.id;
     assert_eq!(obstacles(&node, id).await, [ErasureObstacle::WaitingApproval { approval: approval.clone() }]);
     approve(&node, &approval).await.unwrap();
@@ -42,13 +42,18 @@ async fn a_proposal_is_kept_while_an_approval_or_its_ballot_needs_it() {
 async fn after_an_annulment_and_an_erasure_no_approval_or_item_has_the_name() {
     let (node, author) = (TestNode::with_rules(2).await, operator());
     let id = node.draft().await.id;
-    let set = node.ballots.request_tablings(&author, vec![ProposalToTable { id, expected: None, amends: None }]).await;
+    let set = node
+        .ballots
+        .batches
+        .request_tablings(&author, vec![ProposalToTable { id, expected: None, amends: None }])
+        .await;
     let set = node.approvals.ask(set.unwrap().asked.unwrap()).await.unwrap().approval.id;
     node.approvals.withdraw(&author, &set).await.unwrap();
     let entry = table(&node, id, None).await;
     assert_eq!(obstacles(&node, id).await, [ErasureObstacle::ListedEntry { entry: entry.clone() }]);
     let motion = json!({ "delist": { "entry": entry, "ground": "mistaken_identity" } }).to_string();
-    let annul = async |why: &str| node.ballots.request_motion(&author, motion.as_bytes(), why.into()).await.unwrap();
+    let annul =
+        async |why: &str| node.ballots.requests.request_motion(&author, motion.as_bytes(), why.into()).await.unwrap();
     let naming = node.approvals.ask(annul("Not DOE.").await).await.unwrap().approval.id;
     node.approvals.withdraw(&author, &naming).await.unwrap();
     adopt(&node, annul("Somebody else.").await).await;
@@ -184,7 +189,7 @@ async fn a_proposal_whose_text_the_members_erased_can_go_and_its_evidence_stays(
     assert_eq!(obstacles(&node, first).await, in_use);
 
     let motion = json!({ "erase_texts": { "entry": entry, "count": 1 } }).to_string();
-    adopt(&node, node.ballots.request_motion(&author, motion.as_bytes(), "Why.".into()).await.unwrap()).await;
+    adopt(&node, node.ballots.requests.request_motion(&author, motion.as_bytes(), "Why.".into()).await.unwrap()).await;
     node.erase(first).await;
     assert_eq!(obstacles(&node, second).await, in_use);
     assert_eq!(obstacles(&node, tape).await, [ErasureObstacle::EvidenceInUse { entry: Some(entry) }]);
@@ -201,7 +206,8 @@ async fn the_preview_names_evidence_under_a_delisted_entry_before_and_after_its_
     let delisting = json!({ "delist": { "entry": entry, "ground": "death" } });
     let erasure = json!({ "erase_texts": { "entry": entry, "count": 1 } });
     for motion in [delisting, erasure] {
-        let asked = node.ballots.request_motion(&operator(), motion.to_string().as_bytes(), "Why.".into()).await;
+        let asked =
+            node.ballots.requests.request_motion(&operator(), motion.to_string().as_bytes(), "Why.".into()).await;
         adopt(&node, asked.unwrap()).await;
         let remains = node.recalls.preview_erasure(&operator(), id).await.unwrap().remains;
         assert!(remains.contains(&ErasureResidue::Record { record: tape }), "{remains:?}");

@@ -11,7 +11,7 @@ use crate::NewGrant;
 use crate::action::ApprovalRequest;
 use crate::approvals::batch_items::ItemQuery;
 use crate::approvals::view::{BatchDecision, Decided};
-use crate::ballots::batch_requests::ProposalToTable;
+use crate::ballots::batches::batch_requests::ProposalToTable;
 use crate::test_node::{TestNode, approver, operator, person, policy_officer, proposal};
 
 const TIGER: &str = r#""secret","compartments":["TIGER"]"#;
@@ -47,7 +47,7 @@ async fn draft(node: &TestNode, marking: &str) -> RecordId {
 
 pub(crate) async fn request_batch(node: &TestNode, ids: &[RecordId]) -> String {
     let proposals = ids.iter().map(|id| ProposalToTable { id: *id, expected: None, amends: None }).collect();
-    ask(node, node.ballots.request_tablings(&operator(), proposals).await.map(|set| set.asked.unwrap())).await
+    ask(node, node.ballots.batches.request_tablings(&operator(), proposals).await.map(|set| set.asked.unwrap())).await
 }
 
 /// Whether each of the [`readers`] sees an approval.
@@ -68,7 +68,7 @@ async fn a_reader_is_cleared_for_the_markings_of_the_request_of_the_decision_and
     for secret_at in 0..4 {
         let marking = |moment| if moment == secret_at { TIGER } else { RESTRICTED };
         let record = draft(&node, marking(0)).await;
-        let single = ask(&node, node.ballots.request_tabling(&operator(), record, None, None).await).await;
+        let single = ask(&node, node.ballots.requests.request_tabling(&operator(), record, None, None).await).await;
         let ids = [single, request_batch(&node, &[record]).await];
         node.edit(record, &marked(marking(1))).await;
         for id in &ids {

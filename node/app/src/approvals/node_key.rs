@@ -13,7 +13,7 @@ impl Approvals {
     pub(super) async fn ensure_node_key_is_free(&self, action: &Action) -> Result<(), AppError> {
         let Action::Command(action @ CommandAction::Keys { .. }) = action else { return Ok(()) };
         let Some(quorum) = self.monitor.quorum().filter(|it| it.is_stalled()) else { return Ok(()) };
-        let command = self.ballots.prepare(action).await?.command;
+        let command = self.ballots.submitter.prepare(action).await?.command;
         if !matches!(command, Command::RotateKeys(rotate) if rotate.node_key.is_some()) {
             return Ok(());
         }

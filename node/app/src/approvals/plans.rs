@@ -67,7 +67,7 @@ impl Approvals {
         match (obstacle, action) {
             _ if !can_lapse(approval) => Ok(None),
             (Some(obstacle), _) => Ok(Some(obstacle.error.reason()).filter(|reason| !reason.will_pass())),
-            (None, Action::Set(set)) => self.ballots.why_no_item_is_left(set).await,
+            (None, Action::Set(set)) => self.ballots.planner.why_no_item_is_left(set).await,
             (None, _) => Ok(None),
         }
     }
@@ -91,7 +91,7 @@ impl Approvals {
 
     async fn plan(&self, occasion: PlanContext<'_>, action: &Action) -> Planned<()> {
         match action {
-            Action::Command(action) => self.ballots.plan(occasion, action).await.map(drop),
+            Action::Command(action) => self.ballots.planner.plan(occasion, action).await.map(drop),
             Action::Record(action) => self.plan_on_records(occasion, action).await.map(drop),
             Action::Recall(action) => self.recalls.plan(occasion, action).await,
             Action::Policy(action) => self.policies.plan(occasion, action).await,
@@ -144,8 +144,8 @@ impl Approvals {
         let author = occasion.author();
         match &view.action {
             Action::Command(action) => {
-                let plan = self.ballots.plan(occasion, action).await?;
-                self.ballots.commit(&view.approval.id, action, plan, people).await
+                let plan = self.ballots.planner.plan(occasion, action).await?;
+                self.ballots.submitter.commit(&view.approval.id, action, plan, people).await
             }
             Action::Record(action) => {
                 let plan = self.plan_on_records(occasion, action).await?;

@@ -11,9 +11,9 @@ use crate::approvals::keys::RequestKey;
 use crate::approvals::shown::Shown;
 use crate::approvals::view::{ApprovalView, ApprovalWarnings, Depth, Undecided};
 use crate::approvals::{Approvals, ROWS_PER_PAGE};
-use crate::ballots::entry_cautions::GapsOfEntries;
-use crate::ballots::listed_already::ListedAlready;
+use crate::ballots::cautions::entry_cautions::GapsOfEntries;
 use crate::ballots::proposals::proposal_of;
+use crate::ballots::reading::listed_already::ListedAlready;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::records::cautions::annulled::releases_records;
@@ -64,7 +64,7 @@ impl Approvals {
                 warnings = self.warnings(&action).await?;
             }
             warnings.cautions = match &action {
-                Action::Command(command) => self.ballots.cautions(person, command).await?,
+                Action::Command(command) => self.ballots.cautions.cautions(person, command).await?,
                 Action::Record(RecordAction::Dossier(selection)) => {
                     self.dossiers.cautions_of_dossier(selection).await?
                 }
@@ -276,7 +276,7 @@ impl Approvals {
         }
         match &view.ineffective_reason.consequences {
             Some(instead) => instead.clone(),
-            None => self.ballots.consequences_of_action(&view.action).await,
+            None => self.ballots.cautions.consequences_of_action(&view.action).await,
         }
     }
 
@@ -291,7 +291,7 @@ impl Approvals {
         gaps: &GapsOfEntries,
     ) -> Result<Option<CautionCode>, AppError> {
         let Action::Command(command) = &view.action else { return Ok(None) };
-        self.ballots.against_official_lists(command, gaps).await
+        self.ballots.cautions.against_official_lists(command, gaps).await
     }
 
     /// For a proposal that waits to be tabled as a new entry: the entries and ballots that seem to be about the same
@@ -310,7 +310,7 @@ impl Approvals {
         // An expired request stays pending, also when its proposal is erased.
         let Some(row) = row else { return Ok(Vec::new()) };
         let part = proposal_of(&row)?.public_part();
-        self.ballots.listed_already(*proposal, &part).await
+        self.ballots.reader.listed_already(*proposal, &part).await
     }
 }
 

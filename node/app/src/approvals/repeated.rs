@@ -9,7 +9,7 @@ use comity_store::approvals::request_id::{RequestId, RequestKind};
 use crate::action::{ApprovalRequest, Author};
 use crate::approvals::Approvals;
 use crate::approvals::view::ApprovalView;
-use crate::ballots::batch_requests::AskedSet;
+use crate::ballots::batches::batch_requests::AskedSet;
 use crate::boxed::boxed;
 use crate::error::AppError;
 use crate::repeated::{Created, create_once};

@@ -12,8 +12,8 @@ use crate::action::{ApprovalRequest, Author};
 use crate::approvals::keys::RequestKey;
 use crate::approvals::view::{ApprovalView, Depth};
 use crate::approvals::{Approvals, ROWS_PER_PAGE, read_action};
-use crate::ballots::batch_items::Next;
-use crate::ballots::batch_requests::AskedSet;
+use crate::ballots::batches::batch_requests::AskedSet;
+use crate::ballots::planning::batch_items::Next;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
@@ -47,7 +47,7 @@ impl Approvals {
         request: Option<RequestId>,
     ) -> Result<ApprovalView, AppError> {
         if let Some(refusal) =
-            self.ballots.refusals_of_names(asked.action.commands()).await?.into_iter().flatten().next()
+            self.ballots.reader.refusals_of_names(asked.action.commands()).await?.into_iter().flatten().next()
         {
             return Err(refusal);
         }
@@ -66,13 +66,13 @@ impl Approvals {
         set: &mut AskedSet,
         request: Option<RequestId>,
     ) -> Result<Option<ApprovalView>, AppError> {
-        let refusals = self.ballots.refusals_of_names(set.commands()).await?;
-        self.ballots.leave_out(set, refusals).await?;
+        let refusals = self.ballots.reader.refusals_of_names(set.commands()).await?;
+        self.ballots.batches.leave_out(set, refusals).await?;
         let requesting = self.requesting.lock().await;
         let keys: Vec<Option<RequestKey>> = set.commands().iter().map(RequestKey::of_command).collect();
         let waiting = self.waiting_with(author, &keys.iter().flatten().cloned().collect()).await?;
         let refusals = keys.iter().map(|key| Some(waits(waiting.get(key.as_ref()?)?))).collect();
-        self.ballots.leave_out(set, refusals).await?;
+        self.ballots.batches.leave_out(set, refusals).await?;
         let Some(asked) = set.asked.take() else { return Ok(None) };
         let approval = self.store_request(asked, &author.chain, request).await?;
         drop(requesting);
@@ -148,7 +148,8 @@ impl Approvals {
         set: &BatchAction,
         numbers: &[usize],
     ) -> Result<Vec<RequestKey>, AppError> {
-        let mut items = self.ballots.set_items(set, &self.item_states(&approval.id).await?, numbers, |_| true).await?;
+        let mut items =
+            self.ballots.planner.set_items(set, &self.item_states(&approval.id).await?, numbers, |_| true).await?;
         items.retain(|item| match &item.next {
             Next::Planned(_) | Next::Unconfirmed => true,
             Next::Fail(obstacle) => obstacle.error.reason().will_pass(),
@@ -165,7 +166,7 @@ impl Approvals {
     ) -> Result<Approval, AppError> {
         let ApprovalRequest { author, action, summary, version, reasons } = asked;
         if let Action::Command(command) = &action {
-            self.ballots.ensure_form(&self.ballots.prepare(command).await?)?;
+            self.ballots.submitter.ensure_form(&self.ballots.submitter.prepare(command).await?)?;
         }
         self.ensure_node_key_is_free(&action).await?;
         let about = action.about();

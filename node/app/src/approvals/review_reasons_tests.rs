@@ -28,7 +28,7 @@ fn given(tier: Tier) -> Option<NewReviewReasons> {
 
 /// Requests a review with reasons, and returns the id of the approval.
 async fn ask(node: &TestNode, author: &SpiffeId, entry: &EntryId, tier: Tier) -> Result<String, AppError> {
-    let asked = node.ballots.request_review(author, entry.clone()).await?;
+    let asked = node.ballots.requests.request_review(author, entry.clone()).await?;
     Ok(node.approvals.ask(node.approvals.with_reasons(asked, given(tier)).await?).await?.approval.id)
 }
 
@@ -90,8 +90,14 @@ async fn a_batch_has_one_text_which_is_in_the_history_of_each_entry_that_was_not
     let node = TestNode::with_rules(3).await;
     let kept = listed(&node, "Orlo").await;
     let struck = listed(&node, "Vek").await;
-    let asked =
-        node.ballots.request_reviews(&operator(), vec![kept.clone(), struck.clone()]).await.unwrap().asked.unwrap();
+    let asked = node
+        .ballots
+        .batches
+        .request_reviews(&operator(), vec![kept.clone(), struck.clone()])
+        .await
+        .unwrap()
+        .asked
+        .unwrap();
     let action = asked.action.clone();
     let asked = node.approvals.with_reasons(asked, given(Tier::Official)).await.unwrap();
     let view = node.approvals.ask(asked).await.unwrap();

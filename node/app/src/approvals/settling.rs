@@ -58,11 +58,11 @@ impl Approvals {
         let outcome = match read_action(approval)? {
             Action::Command(_) if approval.late_effect == Some(LateEffect::Happened) => return Ok(()),
             Action::Command(action) => {
-                let Some(in_log) = self.ballots.accepted(&action).await? else { return Ok(()) };
-                self.ballots.after_commit(&action, in_log).await?
+                let Some(in_log) = self.ballots.planner.accepted(&action).await? else { return Ok(()) };
+                self.ballots.submitter.after_commit(&action, in_log).await?
             }
             Action::Set(set) => {
-                self.ballots.settle_items(&approval.id, &set).await?;
+                self.ballots.batches.settle_items(&approval.id, &set).await?;
                 let (outcome, open_items) = self.outcome_of_set(&approval.id, &set).await?;
                 let is_news = if is_pending {
                     open_items == 0

@@ -65,8 +65,8 @@ impl Approvals {
         signature: &EnvelopeSignature,
     ) -> Result<(), AppError> {
         let Action::Command(command) = &waiting.action else { return Ok(()) };
-        let prepared = self.ballots.prepare(command).await?;
-        let person = self.ballots.ensure_signed_by(who, &prepared.command, signature)?;
+        let prepared = self.ballots.submitter.prepare(command).await?;
+        let person = self.ballots.submitter.ensure_signed_by(who, &prepared.command, signature)?;
         let kept = ApprovalSignature { person, keyid: signature.keyid, sig: signature.sig, at: comity_system::now() };
         self.store.approvals().sign(&waiting.approval.id, kept).await?;
         Ok(())
@@ -81,7 +81,7 @@ impl Approvals {
         waiting: &ApprovalView,
         approver: &SpiffeId,
     ) -> Result<Vec<EnvelopeSignature>, AppError> {
-        if !matches!(waiting.action, Action::Command(_)) || !self.ballots.needs_personal_signatures() {
+        if !matches!(waiting.action, Action::Command(_)) || !self.ballots.submitter.needs_personal_signatures() {
             return Ok(Vec::new());
         }
         let id = &waiting.approval.id;

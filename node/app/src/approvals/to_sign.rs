@@ -7,7 +7,7 @@ use comity_store::approvals::{Approval, ApprovalState};
 use crate::approvals::Approvals;
 use crate::approvals::view::{Signing, ToSign};
 use crate::ballots::Tabled;
-use crate::ballots::commands::Prepared;
+use crate::ballots::submission::commands::Prepared;
 use crate::error::{AppError, InternalError};
 
 /// How many different people must sign a deciding command.
@@ -21,7 +21,7 @@ impl Approvals {
         action: &Action,
         whole: bool,
     ) -> Result<Option<Signing>, AppError> {
-        if action.commands().is_empty() || !self.ballots.needs_personal_signatures() {
+        if action.commands().is_empty() || !self.ballots.submitter.needs_personal_signatures() {
             return Ok(None);
         }
         let Action::Command(command) = action else {
@@ -30,7 +30,7 @@ impl Approvals {
         };
         let kept = self.store.approvals().signatures(&approval.id).await.map_err(InternalError::Store)?;
         let command = if whole && approval.state == ApprovalState::Pending {
-            match self.ballots.prepare(command).await {
+            match self.ballots.submitter.prepare(command).await {
                 Ok(prepared) => Some(self.to_sign(prepared).await?),
                 // The proposal was edited. People must still be able to see, refuse or withdraw the approval.
                 Err(AppError::Conflict { reason: Reason::VersionChanged, .. }) => None,
@@ -48,7 +48,7 @@ impl Approvals {
         let payload = command.to_payload();
         let tabled = match command.ballot() {
             Some(id) => match self.agreed_list.consensus().read(|list| list.ballot(&id).cloned()) {
-                Some(ballot) => Some(self.ballots.tabled(&ballot).await?),
+                Some(ballot) => Some(self.ballots.reader.tabled(&ballot).await?),
                 None => None,
             },
             None => text.map(|text| Tabled { payload: payload.clone(), text: Some(text) }),

@@ -11,7 +11,7 @@ use comity_core::subjects::subject::Link;
 
 use crate::approvals::Approvals;
 use crate::approvals::view::ApprovalWarnings;
-use crate::ballots::batch_items::ROWS_PER_STEP;
+use crate::ballots::planning::batch_items::ROWS_PER_STEP;
 use crate::ballots::proposals::proposal_of;
 use crate::error::{AppError, InternalError};
 
@@ -20,7 +20,7 @@ impl Approvals {
         let (parties, until): (&[MemberId], _) = match action {
             Action::Record(RecordAction::Share { parties, until, .. }) => (parties, *until),
             Action::Command(attach @ CommandAction::AttachMeasure { .. }) => {
-                let typed_date = self.ballots.typed_date(attach).await?.is_some();
+                let typed_date = self.ballots.planner.typed_date(attach).await?.is_some();
                 return Ok(ApprovalWarnings { typed_date, ..ApprovalWarnings::default() });
             }
             Action::Record(RecordAction::Grant { grant, .. }) if grant.decision == GrantDecision::Granted => {
@@ -29,7 +29,7 @@ impl Approvals {
             Action::Command(CommandAction::Motion { motion: Motion::Delist { entry, ground }, .. })
                 if ground.annuls() =>
             {
-                let still_named_in = self.ballots.entries_that_name(entry).await?;
+                let still_named_in = self.ballots.reader.entries_that_name(entry).await?;
                 return Ok(ApprovalWarnings { still_named_in, ..ApprovalWarnings::default() });
             }
             Action::Command(command) => return self.warnings_of_links(std::slice::from_ref(command)).await,

@@ -13,7 +13,7 @@ use serde_json::json;
 use crate::approvals::batch_items::{ItemQuery, ItemView};
 use crate::approvals::link_tests::{adopt, table};
 use crate::approvals::view::BatchDecision;
-use crate::ballots::batch_requests::AskedSet;
+use crate::ballots::batches::batch_requests::AskedSet;
 use crate::records::drafting::draft_writes::{DraftTarget, DraftWrite, DraftWritten};
 use crate::test_node::{TestNode, approver, operator, proposal};
 
@@ -31,15 +31,17 @@ async fn listed() -> (TestNode, Vec<EntryId>) {
     }
     let measure = json!({"id": "M", "programme": "P", "legal_act": "Act 7", "imposes": ["travel_ban"], "from": "2021"});
     let measure: Measure = serde_json::from_value(measure).unwrap();
-    node.approve(node.ballots.request_measure_attachment(&operator(), entries[3].clone(), measure).await.unwrap())
-        .await;
+    node.approve(
+        node.ballots.requests.request_measure_attachment(&operator(), entries[3].clone(), measure).await.unwrap(),
+    )
+    .await;
     (node, entries)
 }
 
 async fn delist(node: &TestNode, entry: &EntryId) {
     let motion =
         comity_core::values::canonical::to_vec(&Motion::Delist { entry: entry.clone(), ground: Ground::Death });
-    adopt(node, node.ballots.request_motion(&operator(), &motion, "He died.".into()).await.unwrap()).await;
+    adopt(node, node.ballots.requests.request_motion(&operator(), &motion, "He died.".into()).await.unwrap()).await;
 }
 
 async fn store(node: &TestNode, set: AskedSet) -> String {
@@ -57,11 +59,14 @@ fn reasons(set: &AskedSet) -> Vec<Reason> {
 #[tokio::test]
 async fn a_review_fails_alone_if_its_entry_has_changed_or_left() {
     let (node, entries) = listed().await;
-    let id = store(&node, node.ballots.request_reviews(&operator(), entries.clone()).await.unwrap()).await;
+    let id = store(&node, node.ballots.batches.request_reviews(&operator(), entries.clone()).await.unwrap()).await;
     tabled(&node, "DAHAN, Karim Omar", Some(entries[1].clone())).await;
     delist(&node, &entries[2]).await;
     let (measure, day) = ("M".parse().unwrap(), "2022".parse().unwrap());
-    node.approve(node.ballots.request_measure_end(&operator(), entries[3].clone(), measure, day).await.unwrap()).await;
+    node.approve(
+        node.ballots.requests.request_measure_end(&operator(), entries[3].clone(), measure, day).await.unwrap(),
+    )
+    .await;
     let shown = items(&node, &id).await;
     assert_eq!(Vec::from_iter(shown.iter().map(|item| item.number)), [2, 3, 4, 1]);
     assert_eq!([&shown[0].attention, &shown[2].attention], [&[CautionCode::Changed], &[CautionCode::NoMeasureLeft]]);
@@ -69,13 +74,15 @@ async fn a_review_fails_alone_if_its_entry_has_changed_or_left() {
     node.approve_with(&id, BatchDecision { struck: [4].into(), ..BatchDecision::default() }).await.unwrap();
     let states = Vec::from_iter(items(&node, &id).await.iter().map(|item| item.state));
     assert_eq!(states, [ItemState::Done, ItemState::NotDone, ItemState::NotDone, ItemState::Struck]);
-    assert_eq!(node.ballots.request_reviews(&operator(), entries).await.unwrap().left_out.len(), 1);
+    assert_eq!(node.ballots.batches.request_reviews(&operator(), entries).await.unwrap().left_out.len(), 1);
 }
 
 #[tokio::test]
 async fn delistings_are_tabled_and_answered_together_and_never_with_listings() {
     let ((node, entries), author) = (listed().await, operator());
-    let ask = async |ground| node.ballots.request_delistings(&author, entries.clone(), ground, "It ends.".into()).await;
+    let ask = async |ground| {
+        node.ballots.batches.request_delistings(&author, entries.clone(), ground, "It ends.".into()).await
+    };
     assert_eq!(ask(Ground::CourtAnnulment).await.unwrap_err().reason(), Reason::FieldInvalid);
     let id = store(&node, ask(Ground::Other).await.unwrap()).await;
     delist(&node, &entries[0]).await;
@@ -87,11 +94,14 @@ async fn delistings_are_tabled_and_answered_together_and_never_with_listings() {
 
     let annul = Motion::Delist { entry: entries[1].clone(), ground: Ground::CourtAnnulment };
     let annul = comity_core::values::canonical::to_vec(&annul);
-    node.approve(node.ballots.request_motion(&author, &annul, "A judgment.".into()).await.unwrap()).await;
-    node.approve(node.ballots.request_tabling(&author, node.draft().await.id, None, None).await.unwrap()).await;
+    node.approve(node.ballots.requests.request_motion(&author, &annul, "A judgment.".into()).await.unwrap()).await;
+    node.approve(node.ballots.requests.request_tabling(&author, node.draft().await.id, None, None).await.unwrap())
+        .await;
     let open =
         node.agreed_list.consensus().read(|list| Vec::from_iter(list.open_ballots().map(|it| it.id.to_string())));
-    let vote = async |class| node.ballots.request_votes(&author, (open.clone(), class), Choice::Yes, None, false).await;
+    let vote = async |class| {
+        node.ballots.batches.request_votes(&author, (open.clone(), class), Choice::Yes, None, false).await
+    };
     assert_eq!(reasons(&vote(BallotClass::Listings).await.unwrap()), [Reason::NotAListing; 3]);
     let votes = vote(BallotClass::Delistings).await.unwrap();
     assert_eq!(reasons(&votes), [Reason::NotAListing; 2]);

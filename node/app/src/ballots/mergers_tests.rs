@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use crate::Decided;
 use crate::action::ApprovalRequest;
 use crate::approvals::link_tests::{merge, table};
-use crate::ballots::batch_requests::ProposalToTable;
+use crate::ballots::batches::batch_requests::ProposalToTable;
 use crate::error::AppError;
 use crate::test_node::{TestNode, approver, operator, proposal};
 
@@ -33,16 +33,16 @@ async fn listed(node: &TestNode, names: &[&str]) -> EntryId {
 }
 
 async fn ask_amendment(node: &TestNode, entry: &EntryId, names: &[&str]) -> Result<ApprovalRequest, AppError> {
-    node.ballots.request_tabling(&operator(), draft(node, names).await, None, Some(entry.clone())).await
+    node.ballots.requests.request_tabling(&operator(), draft(node, names).await, None, Some(entry.clone())).await
 }
 
 async fn ask_merger(node: &TestNode, entry: &EntryId, into: &EntryId) -> Result<ApprovalRequest, AppError> {
     let motion = json!({ "merge": { "entry": entry, "into": into } }).to_string();
-    node.ballots.request_motion(&operator(), motion.as_bytes(), "One.".into()).await
+    node.ballots.requests.request_motion(&operator(), motion.as_bytes(), "One.".into()).await
 }
 
 async fn cautions(node: &TestNode, asked: &ApprovalRequest) -> Vec<CautionCode> {
-    node.ballots.cautions(&operator(), &asked.action.commands()[0]).await.unwrap()
+    node.ballots.cautions.cautions(&operator(), &asked.action.commands()[0]).await.unwrap()
 }
 
 #[tokio::test]
@@ -84,7 +84,10 @@ async fn an_open_merger_keeps_only_an_amendment_out_of_a_batch_that_takes_from_i
     for (kept, left_out) in [("Abu Ivo", 1), ("Tarek Olm", 0)] {
         let id = draft(&node, &["Ivo Dorn", kept]).await;
         let proposals = vec![ProposalToTable { id, expected: None, amends: Some(stays.clone()) }];
-        assert_eq!(node.ballots.request_tablings(&operator(), proposals).await.unwrap().left_out.len(), left_out);
+        assert_eq!(
+            node.ballots.batches.request_tablings(&operator(), proposals).await.unwrap().left_out.len(),
+            left_out
+        );
     }
 }
 
@@ -126,7 +129,8 @@ async fn a_name_that_is_made_weak_becomes_so_in_the_merged_entry_and_its_proof_i
 
     table(&node, draft(&node, &["Ivo Dorn", "Tarek Olm?"]).await, Some(entry.clone())).await;
     let erasure = json!({ "erase_texts": { "entry": entry, "count": 1 } }).to_string();
-    let refusal = node.ballots.request_motion(&operator(), erasure.as_bytes(), "Old.".into()).await.err().unwrap();
+    let refusal =
+        node.ballots.requests.request_motion(&operator(), erasure.as_bytes(), "Old.".into()).await.err().unwrap();
     assert!(refusal.to_string().contains("made weak"), "{refusal}");
 
     // A node of an earlier release tables it, so the voters' nodes warn.
@@ -155,8 +159,8 @@ async fn a_waiting_measure_or_review_says_that_a_merger_has_overtaken_it() {
     let measure =
         json!({"id": "1", "programme": "CW", "legal_act": "Act", "imposes": ["asset_freeze"], "from": "2020"});
     let measure = serde_json::from_value(measure).unwrap();
-    let attach = node.ballots.request_measure_attachment(&operator(), goes.clone(), measure).await.unwrap();
-    let review = node.ballots.request_review(&operator(), goes.clone()).await.unwrap();
+    let attach = node.ballots.requests.request_measure_attachment(&operator(), goes.clone(), measure).await.unwrap();
+    let review = node.ballots.requests.request_review(&operator(), goes.clone()).await.unwrap();
     merge(&node, &goes, &listed(&node, &["Ivo Dorn"]).await).await;
     for asked in [attach, review] {
         let found = node.approvals.ask(asked).await.unwrap().warnings.cautions;

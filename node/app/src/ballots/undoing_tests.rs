@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use crate::action::ApprovalRequest;
 use crate::approvals::link_tests::{adopt, table};
 use crate::approvals::view::Decided;
-use crate::ballots::batch_requests::ProposalToTable;
+use crate::ballots::batches::batch_requests::ProposalToTable;
 use crate::error::AppError;
 use crate::official_lists::ImportOptions;
 use crate::official_lists::gap_drafts::Drafting;
@@ -47,7 +47,7 @@ async fn listed(node: &TestNode, names: &[&str], record: Option<&str>) -> EntryI
 }
 
 pub(super) async fn motion(node: &TestNode, motion: Value, statement: &str) -> Result<ApprovalRequest, AppError> {
-    node.ballots.request_motion(&operator(), motion.to_string().as_bytes(), statement.into()).await
+    node.ballots.requests.request_motion(&operator(), motion.to_string().as_bytes(), statement.into()).await
 }
 
 pub(crate) async fn delist(node: &TestNode, entry: &EntryId, ground: &str) {
@@ -94,8 +94,8 @@ async fn request(node: &TestNode, asked: Result<ApprovalRequest, AppError>) -> (
 /// The id of the only open ballot, with what its voters are told.
 async fn open_ballot(node: &TestNode) -> (String, Vec<CautionCode>) {
     let id = node.agreed_list.consensus().read(|list| list.open_ballots().next().unwrap().id.to_string());
-    let view = node.ballots.ballot_view(&id).await.unwrap();
-    (id, node.ballots.cautions_of_ballot(&operator(), &view).await.unwrap())
+    let view = node.ballots.reader.ballot_view(&id).await.unwrap();
+    (id, node.ballots.cautions.cautions_of_ballot(&operator(), &view).await.unwrap())
 }
 
 pub(super) fn measure(id: &str, legal_act: &str) -> Measure {
@@ -135,16 +135,20 @@ async fn a_delisted_subject_is_drafted_only_by_its_gap_and_flagged_to_approver_a
     let (again, former) = (draft(&node, &["VERIK, Tolan"], Some("7")).await, Ground::Death);
     let flagged = [CautionCode::DelistedBefore { entry, ground: former }];
     let set = vec![ProposalToTable { id: again, expected: None, amends: None }];
-    let set =
-        node.approvals.ask(node.ballots.request_tablings(&author, set).await.unwrap().asked.unwrap()).await.unwrap();
+    let set = node
+        .approvals
+        .ask(node.ballots.batches.request_tablings(&author, set).await.unwrap().asked.unwrap())
+        .await
+        .unwrap();
     assert_eq!(node.approvals.attention_count(&approver(), &set, &Default::default()).await.unwrap(), 1);
-    let (approval, cautions) = request(&node, node.ballots.request_tabling(&author, again, None, None).await).await;
+    let (approval, cautions) =
+        request(&node, node.ballots.requests.request_tabling(&author, again, None, None).await).await;
     assert_eq!(cautions, flagged);
     node.approvals.decide(&approver(), &approval, Decided::Yes(None)).await.unwrap();
     let (ballot, cautions) = open_ballot(&node).await;
     assert_eq!(cautions, flagged);
     assert_eq!(
-        request(&node, node.ballots.request_vote(&author, &ballot, Choice::Yes, None, false).await).await.1,
+        request(&node, node.ballots.requests.request_vote(&author, &ballot, Choice::Yes, None, false).await).await.1,
         flagged
     );
 }
@@ -157,8 +161,11 @@ async fn an_annulled_subject_is_recognised_by_a_proposal_within_the_clearance_an
         .await;
     import(&node, &[("7", "VERIK, Tolan", "2020-02-03"), ("8", "RASHKO, Abu", "2020-02-03")]).await;
     let with_measure = listed(&node, &["VERIK, Tolan"], Some("7")).await;
-    let attach =
-        node.ballots.request_measure_attachment(&operator(), with_measure.clone(), measure("M-1", "Act 7")).await;
+    let attach = node
+        .ballots
+        .requests
+        .request_measure_attachment(&operator(), with_measure.clone(), measure("M-1", "Act 7"))
+        .await;
     node.approve(attach.unwrap()).await;
     for entry in [with_measure, listed(&node, &["RASHKO, Abu"], Some("8")).await] {
         delist(&node, &entry, "mistaken_identity").await;
@@ -225,18 +232,18 @@ async fn an_annulled_subject_is_noticed_in_a_draft_a_gap_a_ballot_and_the_search
     let shown = node.records.reader.record(&operator(), again).await.unwrap();
     assert_eq!(node.records.cautions.cautions(&shown).await.unwrap(), std::slice::from_ref(&warning));
     let proposals = [again, other].map(|id| ProposalToTable { id, expected: None, amends: None });
-    let mut set = node.ballots.request_tablings(&operator(), proposals.into()).await.unwrap();
-    node.ballots.leave_out_annulled(&operator(), &mut set).await.unwrap();
+    let mut set = node.ballots.batches.request_tablings(&operator(), proposals.into()).await.unwrap();
+    node.ballots.cautions.leave_out_annulled(&operator(), &mut set).await.unwrap();
     assert_eq!(set.asked.unwrap().action.records(), [other]);
     assert_eq!((&*set.left_out[0].name, set.left_out[0].reason), ("Tolan VERIK", Reason::AnnulledBefore));
 
-    node.approve(node.ballots.request_tabling(&operator(), again, None, None).await.unwrap()).await;
+    node.approve(node.ballots.requests.request_tabling(&operator(), again, None, None).await.unwrap()).await;
     let (ballot, cautions) = open_ballot(&node).await;
     assert_eq!(cautions, [warning]);
     for (choice, is_taken) in [(Choice::Yes, false), (Choice::No, true)] {
         let ballots = (vec![ballot.clone()], comity_core::list::tabled_together::BallotClass::Listings);
-        let mut set = node.ballots.request_votes(&operator(), ballots, choice, None, false).await.unwrap();
-        node.ballots.leave_out_annulled(&operator(), &mut set).await.unwrap();
+        let mut set = node.ballots.batches.request_votes(&operator(), ballots, choice, None, false).await.unwrap();
+        node.ballots.cautions.leave_out_annulled(&operator(), &mut set).await.unwrap();
         assert_eq!(set.asked.is_some(), is_taken, "{choice}");
     }
 }
@@ -260,7 +267,7 @@ async fn an_outdated_amendment_is_refused_until_it_is_confirmed_and_what_it_remo
     let entry = listed(&node, &["VERIK"], None).await;
     let text = document(&["VERIK", "HALVESTI"], None);
     let old = node.records.editor.create_amendment(&author, &text, None, &entry).await.unwrap().id;
-    let ask = async || node.ballots.request_tabling(&author, old, None, None).await;
+    let ask = async || node.ballots.requests.request_tabling(&author, old, None, None).await;
     let (waiting, cautions) = request(&node, ask().await).await;
     assert_eq!(cautions, []);
     table(&node, draft(&node, &["VERIK", "DORANEK"], None).await, Some(entry.clone())).await;
@@ -272,7 +279,7 @@ async fn an_outdated_amendment_is_refused_until_it_is_confirmed_and_what_it_remo
     let late = node.approvals.decide(&approver(), &waiting, Decided::Yes(None)).await;
     assert_eq!(late.unwrap_err().reason(), Reason::AmendedSince);
 
-    node.ballots.confirm_base(&author, old, None, None).await.unwrap();
+    node.ballots.requests.confirm_base(&author, old, None, None).await.unwrap();
     let removes = [CautionCode::Removes { entry, removed: vec!["DORANEK".into()], fields: vec!["names".into()] }];
     let (approval, cautions) = request(&node, ask().await).await;
     assert_eq!(cautions, removes);
@@ -287,7 +294,10 @@ async fn a_motion_names_the_ballot_in_its_way_at_the_request_and_at_the_approval
     let annul = async || motion(&node, json!({"delist": {"entry": entry, "ground": "court_annulment"}}), "No.").await;
     let (waiting, _) = request(&node, annul().await).await;
     let amendment = draft(&node, &["VERIK", "DORANEK"], None).await;
-    node.approve(node.ballots.request_tabling(&operator(), amendment, None, Some(entry.clone())).await.unwrap()).await;
+    node.approve(
+        node.ballots.requests.request_tabling(&operator(), amendment, None, Some(entry.clone())).await.unwrap(),
+    )
+    .await;
     let (ballot, _) = open_ballot(&node).await;
 
     let shown = node.approvals.approval(&approver(), &waiting).await.unwrap().warnings.cautions;
@@ -304,7 +314,8 @@ async fn a_name_in_free_text_and_a_second_request_for_a_measure_are_flagged() {
     let (node, author) = (TestNode::with_rules(3).await, operator());
     let entry = listed(&node, &["VERIK, Tolan"], None).await;
     let attach = async |id, act| {
-        request(&node, node.ballots.request_measure_attachment(&author, entry.clone(), measure(id, act)).await).await
+        request(&node, node.ballots.requests.request_measure_attachment(&author, entry.clone(), measure(id, act)).await)
+            .await
     };
     assert_eq!(attach("M-1", "Order on Tolan Verik").await.1, [CautionCode::NamesSubject]);
     let (first, cautions) = attach("M-2", "Act 7").await;
@@ -318,9 +329,10 @@ async fn a_name_in_free_text_and_a_second_request_for_a_measure_are_flagged() {
     let delisting = json!({"delist": {"entry": entry, "ground": "death"}});
     let (_, cautions) = request(&node, motion(&node, delisting, "Tolan Verik died.").await).await;
     assert_eq!(cautions, [CautionCode::OwnMeasure { legal_act: "Act 7".into() }, CautionCode::NamesSubject]);
-    node.approve(node.ballots.request_tabling(&author, node.draft().await.id, None, None).await.unwrap()).await;
+    node.approve(node.ballots.requests.request_tabling(&author, node.draft().await.id, None, None).await.unwrap())
+        .await;
     let (ballot, reason) = (open_ballot(&node).await.0, Some("Ada Doe is innocent.".into()));
-    let vote = node.ballots.request_vote(&author, &ballot, Choice::No, reason, false).await;
+    let vote = node.ballots.requests.request_vote(&author, &ballot, Choice::No, reason, false).await;
     assert_eq!(request(&node, vote).await.1, [CautionCode::NamesSubject]);
 }
 
@@ -338,7 +350,10 @@ async fn another_spelling_of_an_attack_is_a_caution_as_long_as_a_listed_entry_ha
     let odd = attacker("DORANEK", "Duma").await;
     let cautions = node.records.cautions.cautions(&odd).await.unwrap();
     assert!(cautions[0].to_string().contains("another spelling of “Douma” (2018-04-07, SY)"), "{cautions:?}");
-    assert_eq!(request(&node, node.ballots.request_tabling(&operator(), odd.id, None, None).await).await.1, cautions);
+    assert_eq!(
+        request(&node, node.ballots.requests.request_tabling(&operator(), odd.id, None, None).await).await.1,
+        cautions
+    );
 
     delist(&node, &entry, "mistaken_identity").await;
     assert_eq!(node.records.cautions.cautions(&odd).await.unwrap(), []);
@@ -349,15 +364,19 @@ async fn the_page_of_a_case_lacks_a_failed_amendment_that_was_then_listed_by_its
     let node = TestNode::with_rules(3).await;
     let entry = listed(&node, &["QUILL, Nora"], None).await;
     let stranger = draft(&node, &["FREMD, Karl"], None).await;
-    node.approve(node.ballots.request_tabling(&operator(), stranger, None, Some(entry.clone())).await.unwrap()).await;
+    node.approve(
+        node.ballots.requests.request_tabling(&operator(), stranger, None, Some(entry.clone())).await.unwrap(),
+    )
+    .await;
     let ballot = open_ballot(&node).await.0;
     let reason = Some("Another person.".into());
-    node.approve(node.ballots.request_vote(&operator(), &ballot, Choice::No, reason, false).await.unwrap()).await;
+    node.approve(node.ballots.requests.request_vote(&operator(), &ballot, Choice::No, reason, false).await.unwrap())
+        .await;
     let id = CaseId::Entry(entry);
-    let before = node.ballots.case(&id).await.unwrap().proposals;
+    let before = node.ballots.reader.case(&id).await.unwrap().proposals;
     assert_eq!(before[1..], [stranger]);
 
     table(&node, stranger, None).await;
-    let case = node.ballots.case(&id).await.unwrap();
+    let case = node.ballots.reader.case(&id).await.unwrap();
     assert_eq!((case.ballots.len(), &case.proposals[..]), (2, &before[..1]));
 }

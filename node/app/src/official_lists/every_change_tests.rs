@@ -189,8 +189,10 @@ pub(super) fn measures(node: &TestNode, entry: &EntryId) -> Vec<Measure> {
 async fn end_measures(node: &TestNode, entry: &EntryId) {
     for measure in measures(node, entry) {
         let day = "2026-06-02".parse().unwrap();
-        node.approve(node.ballots.request_measure_end(&operator(), entry.clone(), measure.id, day).await.unwrap())
-            .await;
+        node.approve(
+            node.ballots.requests.request_measure_end(&operator(), entry.clone(), measure.id, day).await.unwrap(),
+        )
+        .await;
     }
 }
 
@@ -377,7 +379,11 @@ async fn a_former_entry_is_compared_while_a_measure_on_it_is_in_force() {
     let motion = Motion::Delist { entry: entry.clone(), ground: Ground::Other };
     adopt(
         &node,
-        node.ballots.request_motion(&operator(), &canonical::to_vec(&motion), "No longer.".into()).await.unwrap(),
+        node.ballots
+            .requests
+            .request_motion(&operator(), &canonical::to_vec(&motion), "No longer.".into())
+            .await
+            .unwrap(),
     )
     .await;
     let kinds = async || Vec::from_iter(tasks(&node).await.iter().filter(|it| it.entry.is_some()).map(|it| it.kind));
@@ -408,10 +414,11 @@ async fn what_was_removed_or_ended_returns_only_by_its_id_and_with_a_warning_eve
     let decided: Vec<&Gap> = found.iter().filter(|gap| gap.remedy == Some(Remedy::Reconsider)).collect();
     let made = drafted_by_ids(&node, &decided).await;
     let Drafted::Proposal(id) = made.drafts[1].what else { panic!("{made:?}") };
-    let tabling = node.ballots.request_tabling(&operator(), id, None, Some(entry.clone())).await.unwrap().action;
+    let tabling =
+        node.ballots.requests.request_tabling(&operator(), id, None, Some(entry.clone())).await.unwrap().action;
     let mut cautions = Vec::new();
     for action in [made.approval.unwrap().action, tabling] {
-        cautions.extend(node.ballots.cautions(&operator(), &action.commands()[0]).await.unwrap());
+        cautions.extend(node.ballots.cautions.cautions(&operator(), &action.commands()[0]).await.unwrap());
     }
     let restored = vec!["passport N7104455 (SY), old".to_owned()];
     assert_eq!(
@@ -497,7 +504,7 @@ async fn follow_advice(node: &TestNode, entry: &EntryId) {
                 _ if !gaps(node).await.contains(&gap) => {}
                 Some(Remedy::EndMeasures) => end_measures(node, entry).await,
                 Some(Remedy::Review) => {
-                    node.approve(node.ballots.request_review(&operator(), entry.clone()).await.unwrap()).await
+                    node.approve(node.ballots.requests.request_review(&operator(), entry.clone()).await.unwrap()).await
                 }
                 Some(Remedy::Amend) => {}
                 Some(Remedy::ReadFirst) => carry_out(node, drafted_by_ids(node, &[&gap]).await).await,

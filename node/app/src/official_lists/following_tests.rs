@@ -112,8 +112,8 @@ async fn a_corrected_detail_is_replaced_once_every_source_is_known_to_lack_it() 
     }
     let made = drafted(&node, &[GapKind::WithdrawnDetail], official()).await;
     let Drafted::Proposal(id) = made.drafts[0].what else { panic!("{made:?}") };
-    let asked = node.ballots.request_tabling(&operator(), id, None, Some(entry)).await.unwrap();
-    let cautions = node.ballots.cautions(&operator(), &asked.action.commands()[0]).await.unwrap();
+    let asked = node.ballots.requests.request_tabling(&operator(), id, None, Some(entry)).await.unwrap();
+    let cautions = node.ballots.cautions.cautions(&operator(), &asked.action.commands()[0]).await.unwrap();
     let [CautionCode::Removes { removed, .. }] = cautions.as_slice() else { panic!("{cautions:?}") };
     assert!(removed.len() == 2 && removed.contains(&"1961-03-14".to_owned()), "{removed:?}");
     adopt(&node, asked).await;
@@ -170,7 +170,7 @@ async fn a_cited_record_that_a_whole_list_lacks_is_a_gap_until_a_review() {
     assert_eq!(remedies().await, []);
     import(&node, "us", None).await;
     assert_eq!(remedies().await, [Some(Remedy::Review)]);
-    node.approve(node.ballots.request_review(&operator(), entry).await.unwrap()).await;
+    node.approve(node.ballots.requests.request_review(&operator(), entry).await.unwrap()).await;
     assert_eq!(remedies().await, []);
 }
 
@@ -231,11 +231,11 @@ async fn a_closed_list_keeps_no_measure_alive_and_a_review_keeps_an_entry_withou
     assert_eq!(retire(Some(true)).await.stale_since(after(15)), None);
 
     // A review while a measure is in force does not answer its end.
-    node.approve(node.ballots.request_review(&author, entry.clone()).await.unwrap()).await;
+    node.approve(node.ballots.requests.request_review(&author, entry.clone()).await.unwrap()).await;
     let (id, day) = (format!("{OFSI}-7").parse().unwrap(), "2026-01-28".parse().unwrap());
-    node.approve(node.ballots.request_measure_end(&author, entry.clone(), id, day).await.unwrap()).await;
+    node.approve(node.ballots.requests.request_measure_end(&author, entry.clone(), id, day).await.unwrap()).await;
     assert_eq!(remedies().await, [(GapKind::NoMeasureLeft, Some(Remedy::Review))]);
-    node.approve(node.ballots.request_review(&author, entry).await.unwrap()).await;
+    node.approve(node.ballots.requests.request_review(&author, entry).await.unwrap()).await;
     assert_eq!(remedies().await, []);
 }
 
@@ -260,7 +260,7 @@ async fn a_removal_leaves_several_measures_to_a_person() {
     let (node, entry) = listed(&["us"]).await;
     let other = json!({"id": "M-2", "programme": "P", "legal_act": "Act 7", "imposes": ["travel_ban"], "from": "2021"});
     let other = serde_json::from_value(other).unwrap();
-    node.approve(node.ballots.request_measure_attachment(&operator(), entry, other).await.unwrap()).await;
+    node.approve(node.ballots.requests.request_measure_attachment(&operator(), entry, other).await.unwrap()).await;
     import(&node, "us", None).await;
     assert_eq!(told(&node, GapKind::DelistedAtSource).await[0].1, None);
 }

@@ -8,7 +8,7 @@ use comity_core::official::gaps::{Gap, GivenParts, ListedMeasure};
 
 use crate::action::{ApprovalRequest, Author};
 use crate::approvals::view::ApprovalView;
-use crate::ballots::measure_notes::TypedDate;
+use crate::ballots::planning::measure_notes::TypedDate;
 use crate::error::AppError;
 use crate::official_lists::OfficialLists;
 use crate::official_lists::drafted::{Drafted, GapDraft, GapDrafts, IncompleteMeasure};
@@ -50,7 +50,7 @@ impl OfficialLists {
                     continue;
                 }
             };
-            let item = match self.ballots.check_measure(&entry, measure.clone()) {
+            let item = match self.ballot_requests.check_measure(&entry, measure.clone()) {
                 Ok(item) => item,
                 // It was delisted after the survey.
                 Err(AppError::Refused(_)) => continue,
@@ -74,7 +74,7 @@ impl OfficialLists {
             [item @ CommandAction::AttachMeasure { entry, measure, .. }] => {
                 Some(self.request_for_one(author, item, entry, measure).await?)
             }
-            _ => Some(self.approvals.ask_by(author, self.ballots.request_batch(author, items)?).await?),
+            _ => Some(self.approvals.ask_by(author, self.ballot_batches.request_batch(author, items)?).await?),
         };
         Ok(())
     }
@@ -86,7 +86,7 @@ impl OfficialLists {
         entry: &EntryId,
         measure: &Measure,
     ) -> Result<ApprovalView, AppError> {
-        let asked = self.ballots.request_measure_attachment(author, entry.clone(), measure.clone()).await?;
+        let asked = self.ballot_requests.request_measure_attachment(author, entry.clone(), measure.clone()).await?;
         // A note is kept under the id of this command.
         self.approvals.ask_by(author, ApprovalRequest { action: Action::Command(item.clone()), ..asked }).await
     }

@@ -10,7 +10,7 @@ use comity_core::{MemberId, SpiffeId};
 
 use crate::action::Author;
 use crate::approvals::view::ApprovalView;
-use crate::ballots::measure_notes::Replacement;
+use crate::ballots::planning::measure_notes::Replacement;
 use crate::error::AppError;
 use crate::fresh;
 use crate::official_lists::OfficialLists;
@@ -145,7 +145,7 @@ impl OfficialLists {
                 done.ambiguous.push(entry.id.clone());
                 continue;
             }
-            let item = match self.ballots.check_measure(&entry.id, measure.clone()) {
+            let item = match self.ballot_requests.check_measure(&entry.id, measure.clone()) {
                 Err(AppError::Refused(_) | AppError::Invalid(_)) => {
                     done.ambiguous.push(entry.id.clone());
                     continue;
@@ -185,7 +185,7 @@ impl OfficialLists {
         let own: Vec<&Measure> = own.filter(|it| !matches!(it.standing(None, now), MeasureStanding::Over(_))).collect();
         let (mut current, mut replaced) = (Vec::new(), Vec::new());
         for measure in own.iter().copied() {
-            let attempts = self.ballots.replacements(&measure.id).await?;
+            let attempts = self.ballot_planner.replacements(&measure.id).await?;
             match attempts.iter().find_map(|attempt| own.iter().find(|other| other.id == attempt.by)) {
                 Some(by) => replaced.push((measure, *by)),
                 None => current.push(measure),
@@ -214,6 +214,6 @@ impl OfficialLists {
         if items.is_empty() {
             return Ok(None);
         }
-        self.approvals.ask_by(author, self.ballots.request_batch(author, items)?).await.map(Some)
+        self.approvals.ask_by(author, self.ballot_batches.request_batch(author, items)?).await.map(Some)
     }
 }

@@ -76,7 +76,7 @@ impl OfficialLists {
         }
         // Measures are about entries, which all may see. The approvals themselves are read, so those count, too, that somebody
         // requested without a gap.
-        for (approval, item) in self.ballots.waiting_measures().await? {
+        for (approval, item) in self.ballot_cautions.waiting_measures().await? {
             if let CommandAction::AttachMeasure { entry, .. } = &item {
                 open.by_gap.insert(GapId::of_measure(entry, self.members.member()).to_string(), approval);
             } else if let CommandAction::EndMeasure { entry, .. } = item {

@@ -12,7 +12,7 @@ use comity_store::approvals::ApprovalState;
 use comity_store::notes::NoteKind;
 
 use crate::approvals::view::ApprovalView;
-use crate::ballots::entry_cautions::GapsOfEntries;
+use crate::ballots::cautions::entry_cautions::GapsOfEntries;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::official_lists::gaps::SurveyResult;

@@ -63,7 +63,7 @@ async fn a_second_designation_is_a_gap_and_leaves_the_first_measure_alone() {
     let decision = Decision { a: whole_record().record, b: third.record, is_same: true, because: "One".into() };
     node.official_lists.decide_match(&operator(), decision, true).await.unwrap();
     let own = json!({"id": "z", "programme": "Visas", "legal_act": "Act 1", "imposes": ["travel_ban"], "from": "2018"});
-    node.approve(node.ballots.request_measure_attachment(&operator(), entry, read(own)).await.unwrap()).await;
+    node.approve(node.ballots.requests.request_measure_attachment(&operator(), entry, read(own)).await.unwrap()).await;
     let row = node.official_lists.compare_measures(&operator()).await.unwrap().pop().unwrap();
     assert!(row.fits_no_record && row.listed.is_none() && row.gap.is_some(), "{row:?}");
 }
@@ -114,7 +114,7 @@ async fn whoever_approves_the_end_of_a_measure_learns_that_the_list_has_the_subj
     let measure = measures(&node, &entry).remove(0).id;
     let command_id = crate::fresh::command_id().unwrap();
     let end = CommandAction::EndMeasure { entry, measure, ended: read(json!("2026-06-02")), command_id };
-    let view = node.approvals.ask(node.ballots.request_batch(&operator(), vec![end]).unwrap()).await.unwrap();
+    let view = node.approvals.ask(node.ballots.batches.request_batch(&operator(), vec![end]).unwrap()).await.unwrap();
     let to_look_at = async || {
         let gaps = node.official_lists.gaps_under_review(&operator(), &view).await.unwrap();
         node.approvals.attention_count(&operator(), &view, &gaps).await.unwrap()
@@ -126,7 +126,7 @@ async fn whoever_approves_the_end_of_a_measure_learns_that_the_list_has_the_subj
 
 /// The codes of the warnings of a command, which must be the same alone and in a set.
 async fn warnings_both_ways(node: &TestNode, asked: ApprovalRequest) -> Vec<&'static str> {
-    let in_set = node.ballots.request_batch(&operator(), asked.action.commands().to_vec()).unwrap();
+    let in_set = node.ballots.batches.request_batch(&operator(), asked.action.commands().to_vec()).unwrap();
     let alone = node.approvals.ask(asked).await.unwrap();
     let gaps = node.official_lists.gaps_under_review(&operator(), &alone).await.unwrap();
     let of_lists = node.approvals.caution_of_lists(&alone, &gaps).await.unwrap();
@@ -144,25 +144,27 @@ async fn a_command_about_an_entry_has_the_same_warnings_alone_and_in_a_set() {
     let (node, entry) = listed_by("FR", &whole_record()).await;
     let author = operator();
     let motion = json!({"delist": {"entry": entry, "ground": "criteria_no_longer_met"}}).to_string();
-    let delisting = async || node.ballots.request_motion(&author, motion.as_bytes(), "Removed.".into()).await.unwrap();
+    let delisting =
+        async || node.ballots.requests.request_motion(&author, motion.as_bytes(), "Removed.".into()).await.unwrap();
     assert_eq!(warnings_both_ways(&node, delisting().await).await, ["OWN_MEASURE"]);
 
     let measure = measures(&node, &entry).remove(0).id;
     let end = async || {
         node.ballots
+            .requests
             .request_measure_end(&author, entry.clone(), measure.clone(), read(json!("2026-06-02")))
             .await
             .unwrap()
     };
     assert_eq!(warnings_both_ways(&node, end().await).await, ["ON_OWN_LIST"]);
     node.approve(end().await).await;
-    let review = node.ballots.request_review(&author, entry.clone()).await.unwrap();
+    let review = node.ballots.requests.request_review(&author, entry.clone()).await.unwrap();
     assert_eq!(warnings_both_ways(&node, review).await[0], "NO_MEASURE_LEFT");
     assert_eq!(warnings_both_ways(&node, delisting().await).await, ["ON_OWN_LIST"]);
 
     node.approve(delisting().await).await;
     let ballot = node.agreed_list.consensus().read(|list| list.open_ballots().next().unwrap().id.to_string());
-    let vote = async |choice| node.ballots.request_vote(&author, &ballot, choice, None, false).await.unwrap();
+    let vote = async |choice| node.ballots.requests.request_vote(&author, &ballot, choice, None, false).await.unwrap();
     assert_eq!(warnings_both_ways(&node, vote(Choice::Yes).await).await, ["ON_OWN_LIST"]);
 }
 
@@ -171,12 +173,16 @@ async fn whoever_approves_a_vote_for_a_delisting_learns_that_the_list_has_the_su
     let node = TestNode::with_rules(4).await;
     let entry = table_text(&node, drafted_text(&whole_record()), None).await;
     let motion = json!({"delist": {"entry": entry, "ground": "criteria_no_longer_met"}}).to_string();
-    node.approve(node.ballots.request_motion(&operator(), motion.as_bytes(), "Removed.".into()).await.unwrap()).await;
+    node.approve(
+        node.ballots.requests.request_motion(&operator(), motion.as_bytes(), "Removed.".into()).await.unwrap(),
+    )
+    .await;
     let ballot = node.agreed_list.consensus().read(|list| list.ballots().find(|it| it.is_open()).unwrap().id);
     let to_look_at = async |choice| {
         let command_id = crate::fresh::command_id().unwrap();
         let vote = CommandAction::Vote { ballot, choice, reason: None, replaces: None, command_id };
-        let view = node.approvals.ask(node.ballots.request_batch(&operator(), vec![vote]).unwrap()).await.unwrap();
+        let view =
+            node.approvals.ask(node.ballots.batches.request_batch(&operator(), vec![vote]).unwrap()).await.unwrap();
         let gaps = node.official_lists.gaps_under_review(&operator(), &view).await.unwrap();
         node.approvals.attention_count(&operator(), &view, &gaps).await.unwrap()
     };
@@ -254,7 +260,8 @@ async fn after_a_merger_a_measure_follows_its_own_record_off_the_list_and_back()
         assert!(gap.what.ends_with(table[goes].measure.id.as_str()), "{gap:?}");
 
         let measure = table[goes].measure.id.clone();
-        let end = node.ballots.request_measure_end(&operator(), entry, measure, read(json!("2025-06-01"))).await;
+        let end =
+            node.ballots.requests.request_measure_end(&operator(), entry, measure, read(json!("2025-06-01"))).await;
         node.approve(end.unwrap()).await;
         assert!(!gaps(&node).await.iter().any(is_side_by_side));
         import_of(&node, "FR", &records).await;
@@ -300,7 +307,8 @@ async fn a_measure_whose_list_drops_the_subject_is_not_replaced_from_another_lis
     assert!(table[0].gap.is_some());
 
     let old = before[0].id.clone();
-    let end = node.ballots.request_measure_end(&operator(), entry.clone(), old, read(json!("2025-06-01"))).await;
+    let end =
+        node.ballots.requests.request_measure_end(&operator(), entry.clone(), old, read(json!("2025-06-01"))).await;
     node.approve(end.unwrap()).await;
     follow_routine(&node).await;
     assert_eq!(Vec::from_iter(measures(&node, &entry).into_iter().filter_map(|it| it.reference)), ["3"]);

@@ -87,7 +87,7 @@ async fn whoever_approves_a_draft_is_told_that_its_record_has_changed_since() {
     record.subject.nationalities.push("LB".parse().unwrap());
     import(&node, &record).await;
     let Drafted::Proposal(draft) = drafted(&node, &[], by_filter()).await.drafts[0].what else { panic!() };
-    let asked = node.ballots.request_tabling(&operator(), draft, None, None).await.unwrap();
+    let asked = node.ballots.requests.request_tabling(&operator(), draft, None, None).await.unwrap();
     let id = node.approvals.ask(asked).await.unwrap().approval.id;
     let changed = CautionCode::SourceChanged { records: vec![record.record.to_string()] };
     let is_told =

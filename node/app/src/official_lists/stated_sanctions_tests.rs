@@ -24,7 +24,10 @@ async fn a_measure_is_replaced_beside_one_whose_gap_is_dismissed() {
     let (node, entry) = listed_by("FR", &record).await;
     let listed = measures(&node, &entry).remove(0);
     let own = Measure { id: "T1".parse().unwrap(), legal_act: "Order 9".into(), ..listed };
-    node.approve(node.ballots.request_measure_attachment(&operator(), entry.clone(), own.clone()).await.unwrap()).await;
+    node.approve(
+        node.ballots.requests.request_measure_attachment(&operator(), entry.clone(), own.clone()).await.unwrap(),
+    )
+    .await;
     record.imposes = read(json!(["travel_ban"]));
     import(&node, &record).await;
     let gaps = tasks(&node).await;

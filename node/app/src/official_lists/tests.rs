@@ -224,7 +224,7 @@ async fn an_erased_secret_draft_dismisses_its_gap_only_for_those_who_are_cleared
         salt: crate::fresh::salt().unwrap(),
     };
     for (reader, is_warned) in [(approver(), true), (trainee, false)] {
-        let cautions = node.ballots.cautions(&reader, &tabling).await.unwrap();
+        let cautions = node.ballots.cautions.cautions(&reader, &tabling).await.unwrap();
         assert_eq!(cautions.iter().any(|it| matches!(it, CautionCode::ErasedBefore { .. })), is_warned, "{reader}");
     }
 }

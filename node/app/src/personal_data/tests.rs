@@ -31,7 +31,11 @@ async fn a_name_is_found_after_an_amendment_has_removed_it_and_after_a_delisting
 
     table(&node, node.draft().await.id, Some(entry.clone())).await;
     let motion = json!({ "delist": { "entry": entry, "ground": "death" } }).to_string();
-    adopt(&node, node.ballots.request_motion(&who, motion.as_bytes(), "Says Anna Orlo.".into()).await.unwrap()).await;
+    adopt(
+        &node,
+        node.ballots.requests.request_motion(&who, motion.as_bytes(), "Says Anna Orlo.".into()).await.unwrap(),
+    )
+    .await;
     assert_eq!(
         found(&node, &who, "Anna Orlo").await,
         [&records[..], &["entry earlier_version statement", "approval request"]].concat()
@@ -79,7 +83,8 @@ async fn a_record_under_the_entry_of_a_subject_is_found_but_not_for_a_name_in_it
     assert!(has_file("Ada Doe").await && !has_file("Anna Orlo").await);
 
     let motion = json!({ "delist": { "entry": entry, "ground": "mistaken_identity" } }).to_string();
-    adopt(&node, node.ballots.request_motion(&who, motion.as_bytes(), "A namesake.".into()).await.unwrap()).await;
+    adopt(&node, node.ballots.requests.request_motion(&who, motion.as_bytes(), "A namesake.".into()).await.unwrap())
+        .await;
     assert!(has_file("Ada Doe").await);
     let remains = node.approvals.preview_erasure(&who, id).await.unwrap().remains;
     assert!(remains.contains(&ErasureResidue::Record { record: file.id }), "{remains:?}");
@@ -95,7 +100,7 @@ async fn whatever_mentions_the_number_is_found_by_the_name_and_remains_after_an_
         "description": format!("The doctor of {}.", entry.to_string().to_lowercase()) });
     let note =
         node.records.editor.create_record(&who, RecordKind::Evidence, note.to_string().as_bytes(), None).await.unwrap();
-    let review = node.ballots.request_review(&who, entry.clone()).await.unwrap();
+    let review = node.ballots.requests.request_review(&who, entry.clone()).await.unwrap();
     let review = node.approvals.ask(review).await.unwrap().approval.id;
     let ids: Vec<String> = search(&node, &who, "Ada Doe").await.found.into_iter().map(|it| it.id).collect();
     assert!(ids.contains(&note.id.to_string()), "{ids:?}");
@@ -108,7 +113,7 @@ async fn whatever_mentions_the_number_is_found_by_the_name_and_remains_after_an_
     };
     assert_eq!(remaining().await, 0, "the name of the listed entry still finds them");
     let motion = json!({ "delist": { "entry": entry, "ground": "death" } }).to_string();
-    adopt(&node, node.ballots.request_motion(&who, motion.as_bytes(), "Died.".into()).await.unwrap()).await;
+    adopt(&node, node.ballots.requests.request_motion(&who, motion.as_bytes(), "Died.".into()).await.unwrap()).await;
     assert_eq!(remaining().await, 2);
     let together = node.approvals.preview_erasures(&who, &[id, note.id].into()).await.unwrap().remains;
     assert!(together.contains(&remainders[1]), "{together:?}");
@@ -157,7 +162,8 @@ async fn either_name_or_number_of_a_merger_finds_the_whole_case_and_so_does_an_e
     let stays = table(&node, first, None).await;
     let goes = table(&node, second, None).await;
     let motion = json!({ "merge": { "entry": goes, "into": stays } }).to_string();
-    adopt(&node, node.ballots.request_motion(&who, motion.as_bytes(), "One person.".into()).await.unwrap()).await;
+    adopt(&node, node.ballots.requests.request_motion(&who, motion.as_bytes(), "One person.".into()).await.unwrap())
+        .await;
     let renamed = proposal("An amendment").replace("DOE, Ada", "VERIK, Tolan");
     let drafted = node.records.editor.create_amendment(&who, renamed.as_bytes(), None, &stays).await.unwrap().id;
     let file = json!({ "title": "A file", "marking": { "tier": "official" }, "material": "audio", "links": [drafted] });
@@ -171,7 +177,8 @@ async fn either_name_or_number_of_a_merger_finds_the_whole_case_and_so_does_an_e
     }
 
     let motion = json!({ "delist": { "entry": stays, "ground": "mistaken_identity" } }).to_string();
-    adopt(&node, node.ballots.request_motion(&who, motion.as_bytes(), "A namesake.".into()).await.unwrap()).await;
+    adopt(&node, node.ballots.requests.request_motion(&who, motion.as_bytes(), "A namesake.".into()).await.unwrap())
+        .await;
     let remains = node.approvals.preview_erasure(&who, first).await.unwrap().remains;
     for record in [second, drafted, file.id] {
         assert!(remains.contains(&ErasureResidue::Record { record }), "{record}: {remains:?}");

@@ -41,7 +41,7 @@ impl Node {
         }
         let mut below = None;
         loop {
-            let ballots = self.ballots.ballots(true, below, AT_ONCE).await?;
+            let ballots = self.ballots.reader.ballots(true, below, AT_ONCE).await?;
             let Some(last) = ballots.last() else { return Ok(all) };
             below = Some(last.ballot.leaf);
             for view in ballots.iter().filter(|view| !view.is_annulled) {

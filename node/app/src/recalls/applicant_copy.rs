@@ -138,9 +138,10 @@ mod tests {
     async fn a_proposal_stays_tabled_when_its_ballot_has_closed() {
         let node = node().await;
         let record = node.draft().await.id;
-        node.approve(node.ballots.request_tabling(&operator(), record, None, None).await.unwrap()).await;
+        node.approve(node.ballots.requests.request_tabling(&operator(), record, None, None).await.unwrap()).await;
         let ballot = node.records.reader.ballot_of(record).unwrap().to_string();
-        let vote = node.ballots.request_vote(&operator(), &ballot, comity_core::list::Choice::No, None, false).await;
+        let vote =
+            node.ballots.requests.request_vote(&operator(), &ballot, comity_core::list::Choice::No, None, false).await;
         node.approve(vote.unwrap()).await;
         assert!(node.recalls.export_record(&operator(), record, 0, false).await.unwrap().is_tabled);
     }

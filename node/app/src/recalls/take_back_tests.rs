@@ -104,7 +104,8 @@ impl<'a> Partner<'a> {
 
 pub(crate) async fn decide_on_germany(node: &TestNode, verb: &str) {
     let motion = json!({verb: {"target": "DE"}}).to_string();
-    adopt(node, node.ballots.request_motion(&operator(), motion.as_bytes(), "Reasons.".into()).await.unwrap()).await;
+    adopt(node, node.ballots.requests.request_motion(&operator(), motion.as_bytes(), "Reasons.".into()).await.unwrap())
+        .await;
 }
 
 pub(crate) async fn request_taking_back(node: &TestNode, records: &[RecordId]) -> Result<ApprovalRequest, AppError> {

@@ -91,7 +91,7 @@ async fn a_proposal_is_not_tabled_while_its_correction_waits() {
     let node = node().await;
     let record = shared(&node, "restricted").await;
     let author = operator();
-    let request_tabling = || node.ballots.request_tabling(&author, record, None, None);
+    let request_tabling = || node.ballots.requests.request_tabling(&author, record, None, None);
     let tabling = node.approvals.ask(request_tabling().await.unwrap()).await.unwrap().approval.id;
     let refused = waiting(&node, record).await;
     assert_eq!(request_tabling().await.unwrap_err().reason(), Reason::CorrectionWaits);
@@ -217,7 +217,7 @@ async fn another_marking_a_tabling_and_a_restore_prevent_a_correction() {
     let refusal = correct(&node, record, "restricted", "confidential").await.unwrap_err();
     assert!(refusal.to_string().ends_with("and share it again"), "{refusal}");
 
-    node.approve(node.ballots.request_tabling(&operator(), record, None, None).await.unwrap()).await;
+    node.approve(node.ballots.requests.request_tabling(&operator(), record, None, None).await.unwrap()).await;
     assert_eq!(correct(&node, record, "A title", "Another").await.unwrap_err().reason(), Reason::RecordState);
 
     let record = shared(&node, "restricted").await;

@@ -227,7 +227,7 @@ async fn a_replaced_version_goes_nowhere_until_it_is_saved_again() {
     for refused in [
         request_share(&node, record, "CA").await,
         request_grant(&node, record).await,
-        node.ballots.request_tabling(&operator(), record, None, None).await,
+        node.ballots.requests.request_tabling(&operator(), record, None, None).await,
     ] {
         let refusal = refused.map(drop).unwrap_err();
         assert_eq!(refusal.reason(), Reason::VersionLost);
@@ -245,7 +245,7 @@ async fn a_replaced_version_goes_nowhere_until_it_is_saved_again() {
     let before = node.stored(record).await.version;
     node.edit(record, &text()).await;
     assert_ne!(node.stored(record).await.version, before);
-    let tabling = node.ballots.request_tabling(&operator(), record, None, None).await.unwrap();
+    let tabling = node.ballots.requests.request_tabling(&operator(), record, None, None).await.unwrap();
     assert!(cautions(&node, tabling).await.contains(&saved_again(record)));
     assert_eq!(cautions(&node, request_share(&node, record, "CA").await.unwrap()).await, [saved_again(record)]);
 }

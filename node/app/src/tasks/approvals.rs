@@ -43,7 +43,7 @@ impl TaskServices {
         for (refused, commands) in self.approvals.late_requests(of.person).await? {
             let mut to_undo = Vec::new();
             for command in &commands {
-                let Some(in_log) = self.ballots.accepted(command).await? else { continue };
+                let Some(in_log) = self.ballots.planner.accepted(command).await? else { continue };
                 to_undo.extend(self.agreed_list.consensus().read(|list| remedy(list, of.own, command, in_log.hash)));
             }
             let Some(&(remedy, first)) = to_undo.first() else { continue };

@@ -59,7 +59,7 @@ async fn an_amendment_and_its_questions_are_open_on_the_entry_until_it_is_tabled
     assert_eq!(open(&node, &operator(), case()).await, [["answer_question"], ["finish_draft"]]);
     assert_eq!(open(&node, &approver(), case()).await, [vec![], vec!["answer_question", "finish_draft"]]);
 
-    let tabling = node.ballots.request_tabling(&operator(), draft, None, Some(entry.clone())).await.unwrap();
+    let tabling = node.ballots.requests.request_tabling(&operator(), draft, None, Some(entry.clone())).await.unwrap();
     node.approvals.ask(tabling).await.unwrap();
     assert_eq!(open(&node, &operator(), case()).await, [["answer_question"], ["approve"]]);
 }
@@ -111,7 +111,7 @@ async fn no_hidden_link_is_followed() {
     node.approvals.ask(share.unwrap()).await.unwrap();
     let draft =
         node.records.editor.create_amendment(&operator(), proposal("More").as_bytes(), None, &entry).await.unwrap().id;
-    node.approvals.ask(node.ballots.request_review(&operator(), entry.clone()).await.unwrap()).await.unwrap();
+    node.approvals.ask(node.ballots.requests.request_review(&operator(), entry.clone()).await.unwrap()).await.unwrap();
 
     assert_eq!(node.tasks.list(&low, &TaskFilter::default(), None, 100).await.unwrap().tasks.len(), 2);
     assert_eq!(
@@ -136,7 +136,7 @@ async fn whatever_answers_a_request_is_open_on_its_entry_and_due_with_it() {
     let refusal = node.delistings.refuse_delisting(&operator(), request, "It stays.".into()).await.unwrap();
     let DelistingOutcome::Waits { asked: refusal, .. } = refusal else { panic!("{refusal:?}") };
     let motion = json!({"delist": {"entry": entry, "ground": "death"}}).to_string();
-    let delisting = node.ballots.request_motion(&operator(), motion.as_bytes(), "Dead.".into()).await.unwrap();
+    let delisting = node.ballots.requests.request_motion(&operator(), motion.as_bytes(), "Dead.".into()).await.unwrap();
     let reply = node.inquiries.request_reply(&operator(), (inquiry, None), Vec::new()).await.unwrap();
     let mut expected = Vec::new();
     for (asked, days) in [(*refusal, 2), (delisting, 2), (reply, 3)] {
@@ -144,7 +144,8 @@ async fn whatever_answers_a_request_is_open_on_its_entry_and_due_with_it() {
         assert_eq!(view.due, Some(Deadline::Day(in_days(days))), "{}", view.approval.summary);
         expected.push(view.due);
     }
-    let review = node.approvals.ask(node.ballots.request_review(&operator(), entry).await.unwrap()).await.unwrap();
+    let review =
+        node.approvals.ask(node.ballots.requests.request_review(&operator(), entry).await.unwrap()).await.unwrap();
     expected.push(Some(Deadline::At(review.approval.expires)));
 
     let filter = TaskFilter { case: Some(case), ..TaskFilter::default() };

@@ -46,8 +46,8 @@ impl TaskServices {
 
     /// This member's entries that still name the subject of an annulled one, in their last text or in earlier ones.
     pub(super) async fn annulled_names(&self) -> Result<Vec<Item>, AppError> {
-        let found = self.ballots.naming_annulled(true).await?;
-        let earlier = self.ballots.named_annulled_before().await?;
+        let found = self.ballots.reader.naming_annulled(true).await?;
+        let earlier = self.ballots.reader.named_annulled_before().await?;
         Ok(self.agreed_list.consensus().read(|list| {
             let items = found.iter().map(|(entry, annulled)| Item {
                 keys: annulled.iter().map(|annulled| format!("amend/{entry}/{annulled}")).collect(),

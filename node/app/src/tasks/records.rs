@@ -13,7 +13,7 @@ use comity_core::{RecordId, Timestamp};
 use comity_store::recalls::ReceivedRecall;
 use futures::try_join;
 
-use crate::ballots::batch_items::ROWS_PER_STEP;
+use crate::ballots::planning::batch_items::ROWS_PER_STEP;
 use crate::delistings::{DelistingState, DelistingView, Undelivered};
 use crate::error::{AppError, InternalError};
 use crate::inquiries::InquiryState;

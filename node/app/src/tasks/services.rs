@@ -13,7 +13,7 @@ use crate::access_log::AccessLog;
 use crate::agreed_list::AgreedList;
 use crate::approvals::Approvals;
 use crate::approvals::view::Undecided;
-use crate::ballots::Ballots;
+use crate::ballots::services::BallotServices;
 use crate::delistings::Delistings;
 use crate::dossiers::Dossiers;
 use crate::error::{AppError, InternalError};
@@ -43,7 +43,7 @@ pub struct TaskServices {
     pub(crate) inquiries: Inquiries,
     pub(crate) onward: OnwardReleases,
     pub(crate) dossiers: Dossiers,
-    pub(crate) ballots: Ballots,
+    pub(crate) ballots: BallotServices,
     pub(crate) recalls: Recalls,
     pub(crate) approvals: Approvals,
     pub(crate) official_lists: OfficialLists,

@@ -41,7 +41,7 @@ async fn keys(node: &TestNode, person: &SpiffeId) -> Vec<String> {
 /// Tables a new proposal, and returns its ballot.
 async fn tabled(node: &TestNode) -> String {
     let id = node.draft().await.id;
-    node.approve(node.ballots.request_tabling(&operator(), id, None, None).await.unwrap()).await;
+    node.approve(node.ballots.requests.request_tabling(&operator(), id, None, None).await.unwrap()).await;
     node.records.reader.ballot_of(id).unwrap().to_string()
 }
 
@@ -60,7 +60,9 @@ async fn a_task_passes_from_author_to_approver_and_returns_after_a_refusal() {
     let id = node.draft().await.id;
     assert_eq!(tasks(&node, &author).await, ["finish_draft 1"]);
     assert!(!is_notified(&node, &author).await);
-    let ask = async || node.approvals.ask(node.ballots.request_tabling(&author, id, None, None).await.unwrap()).await;
+    let ask = async || {
+        node.approvals.ask(node.ballots.requests.request_tabling(&author, id, None, None).await.unwrap()).await
+    };
     let approval = ask().await.unwrap().approval.id;
     assert_eq!([tasks(&node, &author).await, tasks(&node, &approver()).await], [vec![], vec!["approve 1"]]);
     assert!(tasks(&node, &person("approver", author.name())).await.is_empty(), "it is their own request");
@@ -74,7 +76,7 @@ async fn a_task_passes_from_author_to_approver_and_returns_after_a_refusal() {
     let about = |id: String| TaskFilter { about: [id].into(), ..TaskFilter::default() };
     assert_eq!(page(&node, &author, about(id.to_string())).await.tasks[0].names, ["DOE, Ada"]);
     assert!(page(&node, &author, about("CW-2026-0009".into())).await.tasks.is_empty());
-    node.approve(node.ballots.request_vote(&author, &ballot, Choice::Yes, None, false).await.unwrap()).await;
+    node.approve(node.ballots.requests.request_vote(&author, &ballot, Choice::Yes, None, false).await.unwrap()).await;
     assert!(tasks(&node, &author).await.is_empty());
 }
 
@@ -155,7 +157,7 @@ async fn a_source_that_fails_is_named_and_neither_stops_nor_repeats_notification
     let ballot = tabled(&node).await;
     assert!(is_notified(&node, &author).await);
     assert!(!is_notified(&node, &author).await);
-    let vote = node.ballots.request_vote(&author, &ballot, Choice::Yes, None, false).await.unwrap();
+    let vote = node.ballots.requests.request_vote(&author, &ballot, Choice::Yes, None, false).await.unwrap();
     let vote = node.approvals.ask(vote).await.unwrap().approval.id;
     assert!(!is_notified(&node, &author).await);
     node.approvals.withdraw(&author, &vote).await.unwrap();
@@ -183,7 +185,8 @@ async fn attach(node: &TestNode, entry: &EntryId, id: &str, until: Option<&str>)
         measure["until"] = until.into();
     }
     let measure = serde_json::from_value(measure).unwrap();
-    node.approve(node.ballots.request_measure_attachment(&operator(), entry.clone(), measure).await.unwrap()).await;
+    node.approve(node.ballots.requests.request_measure_attachment(&operator(), entry.clone(), measure).await.unwrap())
+        .await;
 }
 
 /// The words of the operator's open items at another time.
@@ -234,7 +237,7 @@ async fn a_measure_on_a_former_entry_is_a_task_until_it_is_kept_and_after_an_ann
     let kept = page(&node, &colleague, TaskFilter { ticked: true, ..TaskFilter::default() }).await.tasks.remove(0);
     assert_eq!((kept.kind.word().as_str(), kept.ticked.unwrap().by), (Tick::MeasureKept.task_word(), operator()));
     let (id, day) = ("Vek".parse().unwrap(), "2021".parse().unwrap());
-    node.approve(node.ballots.request_measure_end(&operator(), mistaken, id, day).await.unwrap()).await;
+    node.approve(node.ballots.requests.request_measure_end(&operator(), mistaken, id, day).await.unwrap()).await;
     assert!(tasks(&node, &colleague).await.is_empty());
 }
 

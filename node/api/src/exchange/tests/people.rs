@@ -55,7 +55,7 @@ impl Desk {
             "subject": {"kind": "person", "names": [{"full": "DOE, Ada", "kind": "primary"}]},
         });
         let proposal = create(node, RecordKind::Proposal, &proposal).await;
-        adopt(node, node.ballots.request_tabling(&operator(), proposal, None, None).await).await;
+        adopt(node, node.ballots.requests.request_tabling(&operator(), proposal, None, None).await).await;
         let entry = node.agreed_list.consensus().read(|list| list.entries_after(None).last().unwrap().id.clone());
         let mut records = Vec::new();
         for record in 0..RECORDS {
@@ -206,7 +206,11 @@ pub(super) async fn erase(node: &Node, record: RecordId) -> bool {
 }
 
 pub(super) async fn adopt_motion(node: &Node, motion: Value) {
-    adopt(node, node.ballots.request_motion(&operator(), motion.to_string().as_bytes(), "Reasons.".into()).await).await;
+    adopt(
+        node,
+        node.ballots.requests.request_motion(&operator(), motion.to_string().as_bytes(), "Reasons.".into()).await,
+    )
+    .await;
 }
 
 pub(super) async fn declare_loss(node: &Node) {
@@ -217,7 +221,8 @@ pub(super) async fn declare_loss(node: &Node) {
 
 async fn adopt(node: &Node, asked: Result<ApprovalRequest, AppError>) {
     let Some(Outcome::Tabled { ballot }) = decide(node, asked).await else { panic!("nothing was tabled") };
-    decide(node, node.ballots.request_vote(&operator(), &ballot.to_string(), Choice::Yes, None, false).await).await;
+    decide(node, node.ballots.requests.request_vote(&operator(), &ballot.to_string(), Choice::Yes, None, false).await)
+        .await;
 }
 
 async fn decide(node: &Node, asked: Result<ApprovalRequest, AppError>) -> Option<Outcome> {

@@ -72,10 +72,10 @@ async fn a_request_without_a_chain_lapses_if_anything_was_revoked_since() {
 #[tokio::test]
 async fn a_request_that_may_have_taken_effect_outlasts_its_certificate() {
     let node = table::node().await;
-    let asked = node.ballots.request_tabling(&operator(), node.draft().await.id, None, None).await.unwrap();
+    let asked = node.ballots.requests.request_tabling(&operator(), node.draft().await.id, None, None).await.unwrap();
     let author = Author { id: operator(), chain: "stolen".to_owned() };
     let id = node.approvals.ask_by(&author, asked).await.unwrap().approval.id;
-    node.ballots.quorum.lose();
+    node.ballots.submitter.quorum.lose();
     node.approve_with(&id, BatchDecision::default()).await.unwrap_err();
     node.approvals.judge_authors_by(Box::new(RevokedAt(comity_system::now())));
     assert_eq!(node.approvals.approval(&approver(), &id).await.unwrap().lapse, None);

@@ -119,7 +119,8 @@ impl Event {
         match (self, scene) {
             (Self::Amendment, Scene { entry: Some(entry), .. }) => {
                 let amendment = rows::draft(node).await;
-                adopt(node, node.ballots.request_tabling(author, amendment, None, Some(entry.clone())).await).await
+                adopt(node, node.ballots.requests.request_tabling(author, amendment, None, Some(entry.clone())).await)
+                    .await
             }
             (Self::Delisting, Scene { entry: Some(entry), .. }) => {
                 adopt(node, request_motion(node, delist(entry, "death")).await).await
@@ -135,11 +136,14 @@ impl Event {
                 approved(node, request_motion(node, delist(entry, "criteria_no_longer_met")).await).await.map(drop)
             }
             (Self::Vote, Scene { ballot: Some(ballot), .. }) => {
-                let vote = node.ballots.request_vote(author, &ballot.to_string(), Choice::No, None, false).await;
+                let vote =
+                    node.ballots.requests.request_vote(author, &ballot.to_string(), Choice::No, None, false).await;
                 approved(node, vote).await.map(drop)
             }
             (Self::BallotWithdrawn, Scene { ballot: Some(ballot), .. }) => {
-                approved(node, node.ballots.request_withdrawal(author, &ballot.to_string()).await).await.map(drop)
+                approved(node, node.ballots.requests.request_withdrawal(author, &ballot.to_string()).await)
+                    .await
+                    .map(drop)
             }
             (Self::PartnerEdits | Self::PartnerRetracts, Scene { copy: Some((id, document)), .. }) => {
                 let edited = document.replace("an inquiry", "another inquiry");

@@ -30,7 +30,7 @@ async fn facts(node: &TestNode, id: &str) -> (String, bool) {
     let view = node.approvals.approval(&approver(), id).await.unwrap();
     let mut is_in_log = false;
     for command in view.action.commands() {
-        is_in_log |= node.ballots.accepted(command).await.unwrap().is_some();
+        is_in_log |= node.ballots.planner.accepted(command).await.unwrap().is_some();
     }
     (node.approvals.approval_details(&approver(), &view, 1).await.unwrap().etag, is_in_log)
 }

@@ -15,7 +15,7 @@ use proptest::prelude::*;
 use super::table;
 use crate::action::ApprovalRequest;
 use crate::approvals::view::{ApprovalView, BatchDecision, Decided};
-use crate::ballots::batch_requests::ProposalToTable;
+use crate::ballots::batches::batch_requests::ProposalToTable;
 use crate::error::AppError;
 use crate::recalls::take_back_tests::Partner;
 use crate::tasks::TaskFilter;
@@ -43,9 +43,9 @@ impl Case {
         let asked = match is_in_set {
             true => {
                 let proposals = vec![ProposalToTable { id: row.id, expected: None, amends: None }];
-                node.ballots.request_tablings(&operator(), proposals).await.unwrap().asked.unwrap()
+                node.ballots.batches.request_tablings(&operator(), proposals).await.unwrap().asked.unwrap()
             }
-            false => node.ballots.request_tabling(&operator(), row.id, None, None).await.unwrap(),
+            false => node.ballots.requests.request_tabling(&operator(), row.id, None, None).await.unwrap(),
         };
         let approval = node.approvals.ask(asked).await.unwrap().approval.id;
         Self { node, record: row.id, version: row.version, approval, held: Vec::new() }
@@ -56,9 +56,9 @@ impl Case {
     }
 
     async fn approve_without_quorum(&mut self) -> Result<ApprovalView, AppError> {
-        self.node.ballots.quorum.lose();
+        self.node.ballots.submitter.quorum.lose();
         let answer = self.approve().await;
-        self.held.extend(self.node.ballots.quorum.restore());
+        self.held.extend(self.node.ballots.submitter.quorum.restore());
         answer
     }
 
@@ -230,7 +230,7 @@ async fn while_a_tabling_may_commit_its_proposal_is_locked_and_only_a_recall_wor
     for is_in_set in [false, true] {
         let mut case = Case::new(is_in_set).await;
         assert!(matches!(case.approve_without_quorum().await, Err(AppError::Unsettled(_))));
-        let second = case.node.ballots.request_tabling(&operator(), case.record, None, None).await.map(drop);
+        let second = case.node.ballots.requests.request_tabling(&operator(), case.record, None, None).await.map(drop);
         for refused in [case.edit().await, case.withdraw().await, second] {
             assert!(matches!(refused, Err(AppError::OtherApproval { approval, .. }) if approval == case.approval));
         }
@@ -267,7 +267,7 @@ async fn a_refused_tabling_that_commits_gives_a_task_and_leaves_the_corrected_dr
         let remedy = Remedy::WithdrawBallot;
         let approval = case.approval.clone();
         assert_eq!(case.tasks().await, [TaskKind::UndoLateRequest { approval, remedy, ballot: Some(ballot.id) }]);
-        let withdrawal = case.node.ballots.request_withdrawal(&operator(), &ballot.id.to_string()).await;
+        let withdrawal = case.node.ballots.requests.request_withdrawal(&operator(), &ballot.id.to_string()).await;
         case.by_two_people(withdrawal).await.unwrap();
         assert_eq!(case.tasks().await, []);
         assert_eq!(case.node.stored(case.record).await.state, RecordState::Draft);

@@ -16,7 +16,7 @@ use serde_json::json;
 
 use crate::action::ApprovalRequest;
 use crate::approvals::view::BatchDecision;
-use crate::ballots::batch_requests::ProposalToTable;
+use crate::ballots::batches::batch_requests::ProposalToTable;
 use crate::error::AppError;
 use crate::recalls::take_back::Chosen;
 use crate::test_node::{TestNode, operator, policy, policy_officer, proposal};
@@ -156,14 +156,16 @@ impl Scene {
             Row::Listing | Row::Amendment | Row::Set => scene.record = Some(draft(node).await),
             Row::Vote | Row::Withdrawal | Row::Stale(_) => {
                 let record = draft(node).await;
-                approved(node, node.ballots.request_tabling(&operator(), record, None, None).await).await.unwrap();
+                approved(node, node.ballots.requests.request_tabling(&operator(), record, None, None).await)
+                    .await
+                    .unwrap();
                 scene.record = Some(record);
                 scene.ballot = node.records.reader.ballot_of(record);
             }
             Row::EndMeasure => drop(approved(node, ask(node, Row::AttachMeasure, &scene).await).await.unwrap()),
             Row::ErasureOfReasons => {
                 let entry = scene.reviewed.insert(listed(node).await).clone();
-                let asked = node.ballots.request_review(&operator(), entry).await.unwrap();
+                let asked = node.ballots.requests.request_review(&operator(), entry).await.unwrap();
                 let given =
                     NewReviewReasons { text: "It stays.".into(), tier: Tier::Official, compartments: [].into() };
                 let asked = node.approvals.with_reasons(asked, Some(given)).await.unwrap();
@@ -234,16 +236,21 @@ pub(super) async fn ask(node: &TestNode, row: Row, scene: &Scene) -> Result<Appr
         Row::Decline => node.inquiries.request_reply(author, (copy(), None), Vec::new()).await,
         Row::Dossier => node.dossiers.request_dossier(author, dossier(entry())).await,
         Row::Listing | Row::Amendment => {
-            node.ballots.request_tabling(author, record(), None, scene.entry.clone()).await
+            node.ballots.requests.request_tabling(author, record(), None, scene.entry.clone()).await
         }
         Row::Delisting => request_motion(node, json!({"delist": {"entry": entry(), "ground": "death"}})).await,
-        Row::Vote => node.ballots.request_vote(author, &ballot(), Choice::Yes, None, false).await,
-        Row::Withdrawal => node.ballots.request_withdrawal(author, &ballot()).await,
-        Row::AttachMeasure => node.ballots.request_measure_attachment(author, entry(), measure(&entry())).await,
-        Row::EndMeasure => {
-            node.ballots.request_measure_end(author, entry(), measure(&entry()).id, "2021".parse().unwrap()).await
+        Row::Vote => node.ballots.requests.request_vote(author, &ballot(), Choice::Yes, None, false).await,
+        Row::Withdrawal => node.ballots.requests.request_withdrawal(author, &ballot()).await,
+        Row::AttachMeasure => {
+            node.ballots.requests.request_measure_attachment(author, entry(), measure(&entry())).await
         }
-        Row::Review => node.ballots.request_review(author, entry()).await,
+        Row::EndMeasure => {
+            node.ballots
+                .requests
+                .request_measure_end(author, entry(), measure(&entry()).id, "2021".parse().unwrap())
+                .await
+        }
+        Row::Review => node.ballots.requests.request_review(author, entry()).await,
         Row::Contact => {
             let command = Command::ChangeContact(ChangeContact {
                 federation: node.members.genesis().federation(),
@@ -252,6 +259,7 @@ pub(super) async fn ask(node: &TestNode, row: Row, scene: &Scene) -> Result<Appr
                 contact: serde_json::from_value(json!({"email": "desk@fr.example"})).unwrap(),
             });
             node.ballots
+                .submitter
                 .request_key_change(author, command.payload_type().to_owned(), command.to_payload(), Vec::new())
                 .await
         }
@@ -285,7 +293,7 @@ pub(super) async fn ask(node: &TestNode, row: Row, scene: &Scene) -> Result<Appr
         }
         Row::Set => {
             let proposals = vec![ProposalToTable { id: record(), expected: None, amends: None }];
-            node.ballots.request_tablings(author, proposals).await?.asked.ok_or(AppError::NotFound("item"))
+            node.ballots.batches.request_tablings(author, proposals).await?.asked.ok_or(AppError::NotFound("item"))
         }
         Row::Stale(name) => {
             Ok(ApprovalRequest::new(author, stale(name, scene.ballot.unwrap())?, "stale".to_owned(), None))
@@ -318,12 +326,12 @@ pub(super) async fn approved(
 /// Tables a proposal or a motion, and adopts it.
 pub(super) async fn adopt(node: &TestNode, asked: Result<ApprovalRequest, AppError>) -> Result<(), AppError> {
     let Some(Outcome::Tabled { ballot }) = approved(node, asked).await? else { panic!("it tables nothing") };
-    let vote = node.ballots.request_vote(&operator(), &ballot.to_string(), Choice::Yes, None, false).await;
+    let vote = node.ballots.requests.request_vote(&operator(), &ballot.to_string(), Choice::Yes, None, false).await;
     approved(node, vote).await.map(drop)
 }
 
 pub(super) async fn request_motion(node: &TestNode, motion: serde_json::Value) -> Result<ApprovalRequest, AppError> {
-    node.ballots.request_motion(&operator(), motion.to_string().as_bytes(), "Reasons.".into()).await
+    node.ballots.requests.request_motion(&operator(), motion.to_string().as_bytes(), "Reasons.".into()).await
 }
 
 pub(super) async fn answer_request(
@@ -353,7 +361,7 @@ pub(super) async fn report_lost(node: &TestNode, record: RecordId) -> RecordId {
 
 pub(super) async fn listed(node: &TestNode) -> EntryId {
     let record = draft(node).await;
-    adopt(node, node.ballots.request_tabling(&operator(), record, None, None).await).await.unwrap();
+    adopt(node, node.ballots.requests.request_tabling(&operator(), record, None, None).await).await.unwrap();
     node.agreed_list.consensus().read(|list| list.entries_after(None).last().unwrap().id.clone())
 }
 

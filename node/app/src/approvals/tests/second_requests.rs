@@ -10,7 +10,7 @@ use super::rows::{self, Row, Scene};
 use super::table;
 use crate::action::ApprovalRequest;
 use crate::approvals::view::BatchDecision;
-use crate::ballots::batch_requests::ProposalToTable;
+use crate::ballots::batches::batch_requests::ProposalToTable;
 use crate::error::AppError;
 use crate::fresh;
 use crate::test_node::{TestNode, approver, operator, person, policy_officer, proposal};
@@ -21,11 +21,11 @@ async fn request(node: &TestNode, asked: Result<ApprovalRequest, AppError>) -> R
 }
 
 async fn request_vote(node: &TestNode, ballot: BallotId, choice: Choice) -> Result<String, AppError> {
-    request(node, node.ballots.request_vote(&operator(), &ballot.to_string(), choice, None, false).await).await
+    request(node, node.ballots.requests.request_vote(&operator(), &ballot.to_string(), choice, None, false).await).await
 }
 
 async fn request_tabling(node: &TestNode, author: &SpiffeId, record: RecordId) -> Result<String, AppError> {
-    request(node, node.ballots.request_tabling(author, record, None, None).await).await
+    request(node, node.ballots.requests.request_tabling(author, record, None, None).await).await
 }
 
 /// The request that is in the way.
@@ -83,7 +83,7 @@ async fn a_batch_leaves_out_what_waits_and_its_items_block_a_single_request() {
     let single = request_tabling(&node, &operator(), waiting).await.unwrap();
 
     let proposals = [waiting, free].map(|id| ProposalToTable { id, expected: None, amends: None });
-    let asked = node.ballots.request_tablings(&operator(), proposals.into()).await.unwrap();
+    let asked = node.ballots.batches.request_tablings(&operator(), proposals.into()).await.unwrap();
     let (batch, left_out) = node.approvals.set_once(&operator().into(), None, asked).await.unwrap();
     let batch = batch.unwrap();
     assert_eq!(batch.action.records(), [free]);
@@ -102,7 +102,7 @@ async fn a_hidden_request_blocks_nothing_and_lapses_when_the_other_is_carried_ou
     let secret = node.draft().await.id;
     node.edit(secret, &proposal("A title").replace("confidential", "secret")).await;
     let proposals = [open, secret].map(|id| ProposalToTable { id, expected: None, amends: None });
-    let batch = node.ballots.request_tablings(&operator(), proposals.into()).await.unwrap().asked.unwrap();
+    let batch = node.ballots.batches.request_tablings(&operator(), proposals.into()).await.unwrap().asked.unwrap();
     let batch = request(&node, Ok(batch)).await.unwrap();
 
     let single = request_tabling(&node, &person("operator", "trainee"), open).await.unwrap();
