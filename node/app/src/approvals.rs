@@ -16,7 +16,6 @@ mod deciding;
 pub(crate) mod details;
 mod ineffective;
 pub(crate) mod keys;
-mod lost_versions;
 mod node_key;
 mod plans;
 mod reaches;

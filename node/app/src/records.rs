@@ -9,7 +9,6 @@ mod mirror;
 pub(crate) mod notes;
 pub(crate) mod reading;
 pub(crate) mod services;
-pub(crate) mod shared_by;
 pub(crate) mod sharing;
 pub(crate) mod view;
 pub(crate) mod visibility;

@@ -1,11 +1,11 @@
 //! What the partners get by a share, a grant, an answer, a handover or a correction that waits for approval.
 
-use comity_core::approvals::action::{Action, RecordAction};
+use comity_core::approvals::action::{Action, Transfer, TransferRole};
 use comity_core::approvals::approval::CautionCode;
-use comity_core::records::document::{Document, GrantDecision};
+use comity_core::records::document::Document;
 use comity_core::sharing::release::Share;
 use comity_core::sharing::release_preview::ReleasePreview;
-use comity_core::{MemberId, RecordId, SpiffeId};
+use comity_core::{RecordId, SpiffeId};
 use comity_store::approvals::Approval;
 
 use crate::approvals::Approvals;
@@ -13,48 +13,6 @@ use crate::approvals::shown::Shown;
 use crate::error::{AppError, InternalError};
 use crate::policies::releases::{Inactive, Proposed};
 use crate::records::waiting_document::waiting_document;
-
-/// Which records an action gives to whom.
-struct Giving<'a> {
-    parties: Vec<MemberId>,
-    records: Vec<RecordId>,
-    proposed: Proposed<'a>,
-}
-
-impl<'a> Giving<'a> {
-    /// What an action gives. With a `page`, a share or an answer has only the records on that page. `waiting` is the
-    /// text of a correction.
-    fn of(action: &Action, page: Option<&[RecordId]>, waiting: Option<&'a Document>) -> Option<Self> {
-        let Action::Record(action) = action else { return None };
-        let is_wanted = |record: &RecordId| page.is_none_or(|page| page.contains(record));
-        Some(match action {
-            RecordAction::Share { records, parties, until } => Self {
-                parties: parties.clone(),
-                records: records.iter().map(|shared| shared.record).filter(is_wanted).collect(),
-                proposed: Proposed::Share(Share { until: *until, granted: false }),
-            },
-            RecordAction::Grant { grant, .. } if grant.decision == GrantDecision::Granted => Self {
-                parties: vec![grant.to],
-                records: vec![grant.about],
-                proposed: Proposed::Share(Share { until: grant.until, granted: true }),
-            },
-            RecordAction::Reply(planned) => Self {
-                parties: vec![planned.reply.about.originator()],
-                records: planned.records.iter().map(|shared| shared.record).filter(is_wanted).collect(),
-                proposed: Proposed::Share(Share::PLAIN),
-            },
-            RecordAction::Custody { record, parties, .. } => {
-                Self { parties: parties.clone(), records: vec![*record], proposed: Proposed::Revision(None) }
-            }
-            RecordAction::Correction(correction) => Self {
-                parties: correction.parties.clone(),
-                records: vec![correction.record],
-                proposed: Proposed::Revision(waiting),
-            },
-            RecordAction::Grant { .. } | RecordAction::Dossier(_) => return None,
-        })
-    }
-}
 
 impl Approvals {
     /// What each party of an action gets of the records on a page.
@@ -65,9 +23,15 @@ impl Approvals {
         page: &[RecordId],
         inactive: Inactive,
     ) -> Result<Vec<ReleasePreview>, AppError> {
+        let Some(transfer) = transfer_to_parties(shown.action) else { return Ok(Vec::new()) };
         let waiting = waiting_text(shown.approval, shown.action)?;
-        let Some(giving) = Giving::of(shown.action, Some(page), waiting.as_ref()) else { return Ok(Vec::new()) };
-        self.policies.reached(reader, &giving.parties, &giving.records, giving.proposed, inactive).await
+        let proposed = proposed_by(&transfer, waiting.as_ref());
+        let mut records = transfer.sent();
+        // Only shares and replies have several records, which are shown in pages.
+        if matches!(proposed, Proposed::Share(Share { granted: false, .. })) {
+            records.retain(|record| page.contains(record));
+        }
+        self.policies.reached(reader, transfer.receivers(), &records, proposed, inactive).await
     }
 
     /// What an action changes only when a rule ends, or when a party is readmitted. For a policy, also the last
@@ -81,9 +45,23 @@ impl Approvals {
         if let Action::Policy(action) = action {
             return self.policies.cautions_of_policy(reader, action).await;
         }
+        let Some(transfer) = transfer_to_parties(action) else { return Ok(Vec::new()) };
         let waiting = waiting_text(approval, action)?;
-        let Some(giving) = Giving::of(action, None, waiting.as_ref()) else { return Ok(Vec::new()) };
-        self.policies.later_gains(&giving.parties, &giving.records, giving.proposed).await
+        let proposed = proposed_by(&transfer, waiting.as_ref());
+        self.policies.later_gains(transfer.receivers(), &transfer.sent(), proposed).await
+    }
+}
+
+pub(super) fn transfer_to_parties(action: &Action) -> Option<Transfer> {
+    action.transfer().filter(|transfer| !transfer.receivers().is_empty())
+}
+
+/// What the policies are asked about. `waiting` is the text of a correction.
+fn proposed_by<'a>(transfer: &Transfer, waiting: Option<&'a Document>) -> Proposed<'a> {
+    if transfer.has_role(TransferRole::Corrected) || transfer.has_role(TransferRole::HandedOver) {
+        Proposed::Revision(waiting)
+    } else {
+        Proposed::Share(Share { until: transfer.terms.until, granted: transfer.terms.purpose.is_some() })
     }
 }
 

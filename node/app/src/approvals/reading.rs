@@ -1,6 +1,6 @@
 //! Lists and shows the approvals that a person may see.
 
-use comity_core::approvals::action::{Action, CommandAction, PolicyAction, RecallAction, RecordAction};
+use comity_core::approvals::action::{Action, CommandAction, PolicyAction, RecallAction, RecordAction, Transfer};
 use comity_core::approvals::approval::CautionCode;
 use comity_core::list::Consequence;
 use comity_core::{FieldProblem, RecordId, RecordKind, SpiffeId, Timestamp, Violations};
@@ -8,6 +8,7 @@ use comity_store::approvals::{Approval, ApprovalState};
 
 use crate::approvals::deadline::ballot_due;
 use crate::approvals::keys::RequestKey;
+use crate::approvals::reaches::transfer_to_parties;
 use crate::approvals::shown::Shown;
 use crate::approvals::view::{ApprovalView, ApprovalWarnings, Depth, Undecided};
 use crate::approvals::{Approvals, ROWS_PER_PAGE};
@@ -16,7 +17,6 @@ use crate::ballots::proposals::proposal_of;
 use crate::ballots::reading::listed_already::ListedAlready;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::records::cautions::annulled::releases_records;
 use crate::records::visibility::approval_basis::Basis;
 
 /// A page of approvals ends when its sets have so many items.
@@ -63,6 +63,7 @@ impl Approvals {
             if depth == Depth::Whole {
                 warnings = self.warnings(&action).await?;
             }
+            let transfer = action.transfer();
             warnings.cautions = match &action {
                 Action::Command(command) => self.ballots.cautions.cautions(person, command).await?,
                 Action::Record(RecordAction::Dossier(selection)) => {
@@ -71,7 +72,10 @@ impl Approvals {
                 Action::Record(RecordAction::Correction(correction)) => {
                     self.records.cautions.cautions_of_correction(person, &approval, correction.record).await?
                 }
-                Action::Record(action) => self.records.cautions.cautions_of_share(person, action).await?,
+                Action::Record(_) => {
+                    let shared = transfer.as_ref().map(Transfer::shared).unwrap_or_default();
+                    self.records.cautions.cautions_of_share(person, shared).await?
+                }
                 Action::Recall(RecallAction::Erase(_) | RecallAction::EraseMany(_)) => {
                     let others = self.recalls.remaining_records(person, &action.records()).await?;
                     warnings.markings.extend(others.into_iter().map(|(_, marking)| marking));
@@ -86,10 +90,10 @@ impl Approvals {
                 }
                 _ => Vec::new(),
             };
-            if let Action::Record(action) = &action {
-                let (conditions, markings) = self.records.notes.conditions_of(person, action).await?;
-                let (terms, of_terms) = self.records.cautions.replaced_terms(person, action).await?;
-                warnings.markings = [markings, of_terms].concat();
+            if let Some(transfer) = &transfer {
+                let (conditions, markings) = self.records.notes.conditions_of(person, transfer).await?;
+                let (terms, of_terms) = self.records.cautions.replaced_terms(person, transfer).await?;
+                warnings.markings.extend(markings.into_iter().chain(of_terms));
                 warnings.cautions = [conditions, terms, warnings.cautions].concat();
             }
             let (more, markings) = match &action {
@@ -98,7 +102,9 @@ impl Approvals {
             };
             warnings.cautions.extend(more);
             warnings.markings.extend(markings);
-            warnings.cautions.extend(self.cautions_of_lost_versions(&action).await?);
+            if let Some(transfer) = &transfer {
+                warnings.cautions.extend(self.records.cautions.cautions_of_lost_versions(transfer).await?);
+            }
             warnings.cautions.extend(self.later_changes(person, &approval, &action).await?);
             if can_take_back(&action) {
                 warnings.cautions.extend(self.monitor.caution_if_cut_off());
@@ -316,11 +322,8 @@ impl Approvals {
 
 /// Whether an action changes what partners get in a way that waits while the node does not follow the roster.
 fn changes_releases(action: &Action) -> bool {
-    match action {
-        Action::Record(action) => releases_records(action),
-        Action::Policy(PolicyAction::Policy { .. } | PolicyAction::Policies(_)) => true,
-        _ => false,
-    }
+    let changes_policy = matches!(action, Action::Policy(PolicyAction::Policy { .. } | PolicyAction::Policies(_)));
+    changes_policy || transfer_to_parties(action).is_some()
 }
 
 /// Whether people rely on an action to end what partners have.

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::approvals::action::RecordAction;
 use comity_core::approvals::approval::CautionCode;
 use comity_core::list::Delisting;
 use comity_core::records::document::LinkTarget;
@@ -13,7 +12,6 @@ use crate::error::{AppError, InternalError};
 use crate::policies::annulled::{annulment_of, with_links};
 use crate::records::ROWS_PER_PAGE;
 use crate::records::cautions::RecordCautions;
-use crate::records::shared_by::shared_by;
 
 impl RecordCautions {
     /// The annulled entries that these records are about, as far as the reader may know.
@@ -61,9 +59,4 @@ impl RecordCautions {
         }
         Ok(found)
     }
-}
-
-/// Whether an action gives a partner something that it does not have.
-pub(crate) fn releases_records(action: &RecordAction) -> bool {
-    matches!(action, RecordAction::Custody { .. } | RecordAction::Correction(_)) || !shared_by(action).1.is_empty()
 }

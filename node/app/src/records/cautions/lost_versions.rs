@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use comity_core::approvals::action::Transfer;
 use comity_core::approvals::approval::CautionCode;
 use comity_core::{MemberId, RecordId};
 use comity_store::records::{LostVersion, StoredRecord};
@@ -42,6 +43,14 @@ impl RecordCautions {
         let mut copies = self.policies.last_copies(records).await?;
         copies.retain(|(_, party)| parties.is_none_or(|parties| parties.contains(party)));
         Ok(copies.into_iter().map(ended).collect())
+    }
+
+    /// The records of an action whose later versions were lost, and the last copies that it ends.
+    pub(crate) async fn cautions_of_lost_versions(&self, transfer: &Transfer) -> Result<Vec<CautionCode>, AppError> {
+        let mut found = self.lost_versions(&transfer.sent()).await?;
+        let last_copies = self.policies.last_copies(&transfer.ending_copies()).await?;
+        found.extend(last_copies.into_iter().filter(|(_, party)| transfer.concerns(*party)).map(ended));
+        Ok(found)
     }
 
     /// The last copies of these records, for [`Self::last_copies_ended_since`].

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::approvals::action::RecordAction;
+use comity_core::approvals::action::Transfer;
 use comity_core::approvals::approval::CautionCode;
 use comity_core::messages::reason::Reason;
 use comity_core::records::document::{Document, Purpose};
@@ -16,7 +16,6 @@ use crate::error::{AppError, InternalError};
 use crate::records::ROWS_PER_PAGE;
 use crate::records::cautions::RecordCautions;
 use crate::records::notes::stored::is_within;
-use crate::records::shared_by::{shared_by, terms_given_by};
 
 /// Terms on which a party has or last had a record, and which differ from the new ones.
 struct Replaced {
@@ -32,10 +31,9 @@ impl RecordCautions {
     pub(crate) async fn replaced_terms(
         &self,
         reader: &SpiffeId,
-        action: &RecordAction,
+        transfer: &Transfer,
     ) -> Result<(Vec<CautionCode>, Vec<Marking>), AppError> {
-        let (records, parties) = shared_by(action);
-        let found = self.terms_replaced_by(reader, &records, &parties, &terms_given_by(action)).await?;
+        let found = self.terms_replaced_by(reader, &transfer.shared(), transfer.receivers(), &transfer.terms).await?;
         let markings = found.iter().filter_map(|it| it.marking.clone()).collect();
         Ok((found.into_iter().map(|it| it.caution).collect(), markings))
     }

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::approvals::action::RecordAction;
 use comity_core::approvals::approval::CautionCode;
 use comity_core::official::same_subject::SuppressionList;
 use comity_core::records::document::{Document, ReadBody};
@@ -17,7 +16,6 @@ use crate::error::{AppError, InternalError};
 use crate::records::ROWS_PER_PAGE;
 use crate::records::cautions::RecordCautions;
 use crate::records::reading::shown::ShownRecord;
-use crate::records::shared_by::shared_by;
 use crate::records::waiting_document::waiting_document;
 
 impl RecordCautions {
@@ -64,9 +62,8 @@ impl RecordCautions {
     pub(crate) async fn cautions_of_share(
         &self,
         reader: &SpiffeId,
-        action: &RecordAction,
+        mut records: Vec<RecordId>,
     ) -> Result<Vec<CautionCode>, AppError> {
-        let mut records = shared_by(action).0;
         let annulled = self.cautions_of_annulments(reader, &records).await?.into_iter();
         records.retain(|id| id.kind() == RecordKind::Proposal);
         let of_texts = self.cautions_of_texts(&records).await?.into_values().flatten();

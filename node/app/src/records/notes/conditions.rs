@@ -2,10 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::approvals::action::{PolicyAction, RecordAction};
+use comity_core::approvals::action::{PolicyAction, Transfer};
 use comity_core::approvals::approval::CautionCode;
 use comity_core::records::conditions::{ConditionChange, Conditions};
-use comity_core::records::document::GrantDecision;
 use comity_core::{Cause, Marking, MemberId, RecordId, RecordKind, SpiffeId, Timestamp, Violations};
 use comity_policy::Cap;
 use comity_store::notes::NoteKind;
@@ -74,19 +73,9 @@ impl RecordNotes {
     pub(crate) async fn conditions_of(
         &self,
         reader: &SpiffeId,
-        action: &RecordAction,
+        transfer: &Transfer,
     ) -> Result<(Vec<CautionCode>, Vec<Marking>), AppError> {
-        let released: Vec<RecordId> = match action {
-            RecordAction::Share { records, .. } => records.iter().map(|it| it.record).collect(),
-            RecordAction::Grant { grant, .. } => {
-                Vec::from_iter((grant.decision == GrantDecision::Granted).then_some(grant.about))
-            }
-            RecordAction::Reply(planned) => planned.all_records().map(|it| it.record).collect(),
-            RecordAction::Dossier(selection) => selection.exhibits.iter().map(|it| it.record).collect(),
-            RecordAction::Custody { record, .. } => vec![*record],
-            RecordAction::Correction(correction) => vec![correction.record],
-        };
-        self.conditions_of_all(reader, released).await
+        self.conditions_of_all(reader, transfer.subject_to_conditions()).await
     }
 
     /// The providers' conditions for the evidence of which a partner would see more under a new policy.
