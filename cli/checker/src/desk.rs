@@ -13,8 +13,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::card::{Card, Progress};
 use crate::proofs::Trust;
-use crate::role::{Map, Reading, Role, Unusable, read_map};
-use crate::screening::{self, Screened, Whom};
+use crate::role::{CustomerFileFormat, Map, Role, Unusable, read_map};
+use crate::screening::{self, ScreeningOutput, Whom};
 
 /// Lists grow old and measures begin while the page is open, so the lists are read again after this time.
 const INDEX_MAX_AGE_S: u64 = 600;
@@ -22,7 +22,7 @@ const INDEX_MAX_AGE_S: u64 = 600;
 pub(crate) const NO_LIST: &str = "was taken for customers, and NOT searched as a list";
 
 #[derive(Debug, Deserialize)]
-pub(crate) struct Given {
+pub(crate) struct GivenFiles {
     /// The files and folders, as they were dropped.
     pub(crate) paths: Vec<PathBuf>,
     /// The names of the encodings that were chosen for some of them.
@@ -34,7 +34,7 @@ pub(crate) struct Given {
 #[derive(Debug, Default, Serialize)]
 pub(crate) struct Overview {
     /// In the order in which they were given.
-    pub(crate) files: Vec<Recognised>,
+    pub(crate) files: Vec<RecognisedFile>,
     pub(crate) verdicts: Vec<Card>,
     /// The memory file, with the proven list in it.
     pub(crate) memory: Option<String>,
@@ -43,7 +43,7 @@ pub(crate) struct Overview {
 }
 
 #[derive(Debug, Serialize)]
-pub(crate) struct Recognised {
+pub(crate) struct RecognisedFile {
     pub(crate) words: String,
     is_usable: bool,
     has_customers: bool,
@@ -90,7 +90,7 @@ impl<'a> Files<'a> {
 const AGREED: &[Role] = &[Role::Proof, Role::PublishedFolder];
 
 impl Desk {
-    pub(crate) fn new(given: &Given, now: Timestamp, progress: Progress) -> Self {
+    pub(crate) fn new(given: &GivenFiles, now: Timestamp, progress: Progress) -> Self {
         let mut overview = Overview::default();
         let mut files = Files(Vec::new());
         let mut unusable = Vec::new();
@@ -119,7 +119,7 @@ impl Desk {
                 }
             };
             let encodings = if has_choice { Encoding::CHOICES.as_slice() } else { &[] };
-            overview.files.push(Recognised {
+            overview.files.push(RecognisedFile {
                 words: one_line(&words),
                 is_usable,
                 has_customers,
@@ -189,8 +189,8 @@ impl Desk {
         Ok(())
     }
 
-    pub(crate) fn screen(&mut self, whom: &Whom, now: Timestamp) -> Screened {
-        let refused = |problem| Screened {
+    pub(crate) fn screen(&mut self, whom: &Whom, now: Timestamp) -> ScreeningOutput {
+        let refused = |problem| ScreeningOutput {
             card: Card::not_checked(problem),
             html: None,
             csv: None,
@@ -200,7 +200,7 @@ impl Desk {
         self.try_to_screen(whom, now).unwrap_or_else(refused)
     }
 
-    fn try_to_screen(&mut self, whom: &Whom, now: Timestamp) -> Result<Screened, String> {
+    fn try_to_screen(&mut self, whom: &Whom, now: Timestamp) -> Result<ScreeningOutput, String> {
         self.overview.obstacle.map_or(Ok(()), Err)?;
         let recent =
             self.index.take().filter(|(made, _)| now.as_seconds().abs_diff(made.as_seconds()) < INDEX_MAX_AGE_S);
@@ -215,7 +215,7 @@ impl Desk {
         let is_mapped = matches!(whom, Whom::File(file) if self.mapped.contains(file));
         let map = if is_mapped { &self.map } else { &Map::default() };
         let encoding = if let Whom::File(file) = whom { self.encodings.get(file).copied() } else { None };
-        let reading = Reading { map, encoding };
+        let reading = CustomerFileFormat { map, encoding };
         let warnings = [self.about_proof.as_slice(), &unused].concat();
         let mut screened = screening::screen(screening, (whom, reading), warnings, now, self.progress)?;
         screened.card.warnings = unused;

@@ -259,7 +259,7 @@ pub(crate) fn read_map(path: &Path) -> Option<Result<Map, String>> {
 fn of_customers(path: &Path, encoding: Option<Encoding>, map: &Map) -> Result<Role, Unusable> {
     ensure_size(path, CUSTOMERS_MAX_BYTES)?;
     ensure_text(path, encoding)?;
-    let open = |map: &Map| open_customers(path, Reading { map, encoding }, &Progress::default());
+    let open = |map: &Map| open_customers(path, CustomerFileFormat { map, encoding }, &Progress::default());
     let has_names = |map: &Map| open(map).and_then(CustomerFile::ensure_names);
     let has_map = map.lines().next().is_some();
     let Err(error) = has_names(map) else { return Ok(Role::Customers { is_mapped: has_map }) };
@@ -279,14 +279,14 @@ fn of_customers(path: &Path, encoding: Option<Encoding>, map: &Map) -> Result<Ro
 
 /// How a file of customers is read.
 #[derive(Clone, Copy)]
-pub(crate) struct Reading<'a> {
+pub(crate) struct CustomerFileFormat<'a> {
     pub(crate) map: &'a Map,
     pub(crate) encoding: Option<Encoding>,
 }
 
 pub(crate) fn open_customers(
     path: &Path,
-    how: Reading<'_>,
+    how: CustomerFileFormat<'_>,
     progress: &Progress,
 ) -> Result<CustomerFile, CustomersError> {
     CustomerFile::open(path, &[], how.map, &Hints { encoding: how.encoding, ..Hints::default() }, progress)

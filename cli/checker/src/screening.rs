@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use comity_verdict::Tone;
 
 use crate::card::{Card, Progress};
-use crate::role::{Reading, open_customers};
+use crate::role::{CustomerFileFormat, open_customers};
 
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -24,7 +24,7 @@ pub(crate) enum Whom {
 }
 
 #[derive(Debug, Serialize)]
-pub(crate) struct Screened {
+pub(crate) struct ScreeningOutput {
     pub(crate) card: Card,
     pub(crate) html: Option<String>,
     /// `None` unless the end of the file was reached: a CSV file cannot say that it is incomplete.
@@ -38,11 +38,11 @@ pub(crate) struct Screened {
 /// `warnings` are those that the page shows beside the lists. The error says why nobody was screened.
 pub(crate) fn screen(
     screening: &Screening,
-    (whom, reading): (&Whom, Reading<'_>),
+    (whom, reading): (&Whom, CustomerFileFormat<'_>),
     warnings: Vec<String>,
     now: Timestamp,
     progress: Progress,
-) -> Result<Screened, String> {
+) -> Result<ScreeningOutput, String> {
     let begin = |screened, file_sha256| {
         let mut heading =
             Heading { file_sha256, ..Heading::new(now, Interface::Page, screened, screening.lists(), &[]) };
@@ -73,7 +73,7 @@ pub(crate) fn screen(
     };
     // Without a CSV file the end was not reached, and the rows that were read may have had a hit.
     let tone = if finished.csv.is_some() { tone_of(&finished.outcome.kind) } else { Tone::Bad };
-    Ok(Screened {
+    Ok(ScreeningOutput {
         card: Card::new(tone, &finished.outcome.words, &finished.summary().join(" ")),
         html: Some(finished.html(None).map_err(|error| error.to_string())?),
         proposed_map: finished.proposed_map().map(str::to_owned),

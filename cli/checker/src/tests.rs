@@ -14,7 +14,7 @@ use tempfile::TempDir;
 use comity_verdict::Tone;
 
 use crate::card::Card;
-use crate::desk::{Desk, Given, NO_LIST};
+use crate::desk::{Desk, GivenFiles, NO_LIST};
 use crate::proofs::{NO_MEMORY, ONLY_PROOF};
 use crate::screening::Whom;
 
@@ -51,7 +51,7 @@ fn copy(home: &TempDir, from: &str, to: &str) {
 
 fn desk(home: &TempDir, names: &[&str]) -> Desk {
     let paths = names.iter().map(|name| home.path().join(name)).collect();
-    Desk::new(&Given { paths, encodings: Default::default(), compared: String::new() }, Timestamp::MAX, |_, _| ())
+    Desk::new(&GivenFiles { paths, encodings: Default::default(), compared: String::new() }, Timestamp::MAX, |_, _| ())
 }
 
 fn screens(mut desk: Desk) -> bool {
@@ -86,7 +86,7 @@ fn a_folder_with_a_true_proof_is_never_green_and_says_what_was_checked() {
     let now = Proven::new(&fs::read(home.path().join("tuesday")).unwrap(), &genesis).unwrap().cosigned();
     let card = |list: &str| {
         let paths = [list, "genesis", "start"].map(|name| home.path().join(name)).into();
-        Desk::new(&Given { paths, encodings: Default::default(), compared: String::new() }, now, |_, _| ())
+        Desk::new(&GivenFiles { paths, encodings: Default::default(), compared: String::new() }, now, |_, _| ())
             .overview
             .verdicts
             .remove(0)
@@ -211,7 +211,7 @@ fn a_file_in_a_code_page_stops_every_screening_until_its_encoding_is_chosen() {
     write(&home, "ours.csv", b"name\nZo\x82 Tern\n");
     let paths = vec![home.path().join("ours.csv"), OFAC.into()];
     let with = |encodings| {
-        Desk::new(&Given { paths: paths.clone(), encodings, compared: String::new() }, Timestamp::MAX, |_, _| ())
+        Desk::new(&GivenFiles { paths: paths.clone(), encodings, compared: String::new() }, Timestamp::MAX, |_, _| ())
     };
     let refused = with([].into());
     assert!(refused.overview.files[0].words.contains("line 2: not UTF-8 text"));
