@@ -51,7 +51,7 @@ pub(crate) struct CommandLine {
     #[command(flatten)]
     pub(crate) options: GlobalOptions,
     #[command(subcommand)]
-    pub(crate) noun: Noun,
+    pub(crate) noun: TopLevelCommand,
 }
 
 impl CommandLine {
@@ -68,7 +68,7 @@ impl CommandLine {
 
 /// The top-level commands.
 #[derive(Debug, Clone, Subcommand)]
-pub(crate) enum Noun {
+pub(crate) enum TopLevelCommand {
     /// What waits for you, the most urgent first, each with the command to go on with
     Tasks(tasks::TasksCommand),
     /// Proposals to designate a subject: draft, show, share, table, withdraw
@@ -174,7 +174,7 @@ pub(crate) async fn run(
     output: &mut Output,
     demonstration: Demonstration,
 ) -> Result<(), Failure> {
-    let has_rows = matches!(&command_line.noun, Noun::Offline(noun) if noun.has_rows());
+    let has_rows = matches!(&command_line.noun, TopLevelCommand::Offline(noun) if noun.has_rows());
     let session = &mut Session::new(comity_offline::session::Session::new(command_line.options, has_rows, output)?);
     let result = carry_out(command_line.noun, session, demonstration).await;
     session.report_age();
@@ -183,43 +183,47 @@ pub(crate) async fn run(
     result
 }
 
-async fn carry_out(noun: Noun, session: &mut Session<'_>, demonstration: Demonstration) -> Result<(), Failure> {
+async fn carry_out(
+    noun: TopLevelCommand,
+    session: &mut Session<'_>,
+    demonstration: Demonstration,
+) -> Result<(), Failure> {
     // Boxed, because otherwise every command's future would be as large as the largest one.
     match noun {
-        Noun::Tasks(command) => Box::pin(tasks::run(command, session)).await,
-        Noun::Proposal(command) => Box::pin(records::proposal::run(command, session)).await,
-        Noun::Opinion(command) => Box::pin(records::opinion::run(command, session)).await,
-        Noun::Inquiry(command) => Box::pin(records::inquiry::run(command, session)).await,
-        Noun::Incident(command) => Box::pin(records::incident::run(command, session)).await,
-        Noun::Evidence(command) => Box::pin(records::evidence::run(command, session)).await,
-        Noun::Release(command) => Box::pin(release::run(command, session)).await,
-        Noun::Recall(command) => Box::pin(recall::run(command, session)).await,
-        Noun::PersonalData(command) => Box::pin(personal_data::run(command, session)).await,
-        Noun::Changes(options) => Box::pin(changes::run(options, session)).await,
-        Noun::Import(command) => Box::pin(importing::run(command, session)).await,
-        Noun::Match(command) => Box::pin(matching::run(command, session)).await,
-        Noun::Gaps(command) => Box::pin(gaps::run(command, session)).await,
-        Noun::Approve(command) => Box::pin(approve::run(command, session)).await,
-        Noun::Ballot(command) => Box::pin(ballot::run(command, session)).await,
-        Noun::Delisting(command) => Box::pin(delisting::run(command, session)).await,
-        Noun::List(command) => Box::pin(list::run(command, session)).await,
-        Noun::Dossier(command) => Box::pin(dossier::run(command, session)).await,
-        Noun::Offline(noun) => Box::pin(noun.run(session)).await,
-        Noun::Policy(command) => Box::pin(policy::run(command, session)).await,
-        Noun::Audit(command) => Box::pin(audit::run(command, session)).await,
-        Noun::Measure(command) => Box::pin(measure::run(command, session)).await,
-        Noun::Member(command) => Box::pin(member::run(command, session)).await,
-        Noun::Node(command) => Box::pin(node_status::run(command, session)).await,
-        Noun::Pki(command) => Box::pin(pki::run(command, session)).await,
-        Noun::Context(command) => Box::pin(context::run(command, session)).await,
-        Noun::Console(options) => Box::pin(console::run(options, session)).await,
-        Noun::Demo(options) => demonstration(options, session.output).await,
-        Noun::Completions { shell } => {
+        TopLevelCommand::Tasks(command) => Box::pin(tasks::run(command, session)).await,
+        TopLevelCommand::Proposal(command) => Box::pin(records::proposal::run(command, session)).await,
+        TopLevelCommand::Opinion(command) => Box::pin(records::opinion::run(command, session)).await,
+        TopLevelCommand::Inquiry(command) => Box::pin(records::inquiry::run(command, session)).await,
+        TopLevelCommand::Incident(command) => Box::pin(records::incident::run(command, session)).await,
+        TopLevelCommand::Evidence(command) => Box::pin(records::evidence::run(command, session)).await,
+        TopLevelCommand::Release(command) => Box::pin(release::run(command, session)).await,
+        TopLevelCommand::Recall(command) => Box::pin(recall::run(command, session)).await,
+        TopLevelCommand::PersonalData(command) => Box::pin(personal_data::run(command, session)).await,
+        TopLevelCommand::Changes(options) => Box::pin(changes::run(options, session)).await,
+        TopLevelCommand::Import(command) => Box::pin(importing::run(command, session)).await,
+        TopLevelCommand::Match(command) => Box::pin(matching::run(command, session)).await,
+        TopLevelCommand::Gaps(command) => Box::pin(gaps::run(command, session)).await,
+        TopLevelCommand::Approve(command) => Box::pin(approve::run(command, session)).await,
+        TopLevelCommand::Ballot(command) => Box::pin(ballot::run(command, session)).await,
+        TopLevelCommand::Delisting(command) => Box::pin(delisting::run(command, session)).await,
+        TopLevelCommand::List(command) => Box::pin(list::run(command, session)).await,
+        TopLevelCommand::Dossier(command) => Box::pin(dossier::run(command, session)).await,
+        TopLevelCommand::Offline(noun) => Box::pin(noun.run(session)).await,
+        TopLevelCommand::Policy(command) => Box::pin(policy::run(command, session)).await,
+        TopLevelCommand::Audit(command) => Box::pin(audit::run(command, session)).await,
+        TopLevelCommand::Measure(command) => Box::pin(measure::run(command, session)).await,
+        TopLevelCommand::Member(command) => Box::pin(member::run(command, session)).await,
+        TopLevelCommand::Node(command) => Box::pin(node_status::run(command, session)).await,
+        TopLevelCommand::Pki(command) => Box::pin(pki::run(command, session)).await,
+        TopLevelCommand::Context(command) => Box::pin(context::run(command, session)).await,
+        TopLevelCommand::Console(options) => Box::pin(console::run(options, session)).await,
+        TopLevelCommand::Demo(options) => demonstration(options, session.output).await,
+        TopLevelCommand::Completions { shell } => {
             let mut script = Vec::new();
             clap_complete::generate(shell, &mut CommandLine::command(), "comity", &mut script);
             session.output.bytes(&script)
         }
-        Noun::Man { dir } => {
+        TopLevelCommand::Man { dir } => {
             let failed = |e: io::Error| Failure::error(format!("{}: cannot be written: {e}", dir.display()));
             std::fs::create_dir_all(&dir).map_err(failed)?;
             clap_mangen::generate_to(CommandLine::command(), &dir).map_err(failed)?;

@@ -28,7 +28,7 @@ pub use comity_offline::exit::Exit;
 pub use comity_offline::failure::Failure;
 pub use comity_offline::output::{Captured, Format, Output, in_shell};
 
-pub use crate::node::demonstration::{DemoOptions, Demonstrating, Demonstration};
+pub use crate::node::demonstration::{DemoOptions, Demonstration, RunningDemo};
 pub use crate::node::node_process::{NODE_PROCESS, stopped};
 
 /// Every command with its arguments and options, as clap describes them.

@@ -237,7 +237,7 @@ pub(crate) async fn run(command: ListCommand, session: &mut Session<'_>) -> Resu
         ListCommand::Status => status(session).await,
         ListCommand::Diff { a, b, genesis, exit_code } => diff::run(session, &a, &b, genesis, exit_code).await,
         ListCommand::Watch { from, agreed, limit, reconnect_timeout_s } => {
-            watch::run(session, watch::Wanted { from, agreed_only: agreed, limit, reconnect_timeout_s }).await
+            watch::run(session, watch::WatchOptions { from, agreed_only: agreed, limit, reconnect_timeout_s }).await
         }
         ListCommand::Delist(options) => Box::pin(delist::run(session, options)).await,
         ListCommand::Merge { entry, into, statement } => {

@@ -20,7 +20,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use coalition::Guide;
-use comity_cli::{DemoOptions, Demonstrating, Failure, NODE_PROCESS, Output, stopped};
+use comity_cli::{DemoOptions, Failure, NODE_PROCESS, Output, RunningDemo, stopped};
 use comity_console::Tour;
 use comity_core::Role;
 use comity_core::list::ListState;
@@ -36,7 +36,7 @@ const START: Duration = Duration::from_secs(90);
 const END: Duration = Duration::from_secs(15);
 
 /// `comity demo`, in the form that the commands call.
-pub fn demonstrate(options: DemoOptions, output: &mut Output) -> Demonstrating<'_> {
+pub fn demonstrate(options: DemoOptions, output: &mut Output) -> RunningDemo<'_> {
     Box::pin(demo(options, output))
 }
 

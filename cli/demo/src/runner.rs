@@ -4,7 +4,7 @@ use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use comity_cli::{DemoOptions, Demonstrating, Exit, Failure, Output, in_shell};
+use comity_cli::{DemoOptions, Exit, Failure, Output, RunningDemo, in_shell};
 use serde_json::Value;
 
 /// How long to wait for something that the nodes do by themselves.
@@ -153,7 +153,7 @@ impl CommandRunner {
 }
 
 /// The federation of these commands runs already.
-fn no_demonstration(_: DemoOptions, _: &mut Output) -> Demonstrating<'_> {
+fn no_demonstration(_: DemoOptions, _: &mut Output) -> RunningDemo<'_> {
     Box::pin(async { Err(Failure::usage("a demonstration cannot start another one")) })
 }
 

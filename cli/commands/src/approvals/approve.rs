@@ -248,7 +248,7 @@ async fn show(
     let is_pending = view.state == ApprovalState::Pending;
     let over = why_not_approvable(&view).filter(|_| is_pending);
     let must_wait = view.cautions.iter().any(|it| it.code.as_ref().is_some_and(CautionCode::will_pass));
-    let taken_back = take_back::Named::of(node, &view).await?;
+    let taken_back = take_back::TitledTakeBack::of(node, &view).await?;
     session.output.show(&view, |style| {
         let mut page = Page::new(style);
         if view.cautions.iter().any(warnings::is_condition) {

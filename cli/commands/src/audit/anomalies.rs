@@ -16,7 +16,7 @@ use super::filter::{Filter, Period};
 use super::sections::Sections;
 use crate::connection::session::Session;
 use crate::input::typed;
-use crate::input::when::{self, Last, When};
+use crate::input::when::{self, Last, TimeArgument};
 
 /// How many new keys are printed. JSON has more.
 const KEYS_SHOWN: usize = 20;
@@ -32,9 +32,10 @@ pub(super) async fn run(
     if example {
         return session.output.bytes(thresholds::EXAMPLE.as_bytes());
     }
-    let (rules, since) = (rules(file)?, time.since.map(|When(at)| at));
+    let (rules, since) = (rules(file)?, time.since.map(|TimeArgument(at)| at));
     let (since_text, until) = (since.map(|at| at.to_string()), time.until.map(|Last(at)| at.to_string()));
-    let filter = Filter { time: Period { since: scan_start(&rules, since).map(When), ..time }, ..Filter::default() };
+    let filter =
+        Filter { time: Period { since: scan_start(&rules, since).map(TimeArgument), ..time }, ..Filter::default() };
     let mut search = AnomalySearch::new(rules, Start { since: since.map(Timestamp::from_jiff), late_from: None });
     let mut first_leaf = None;
     each(session, &filter, |access| {

@@ -4,13 +4,13 @@ use std::path::Path;
 
 use comity_offline::failure::Failure;
 
-use super::remembered::Remembered;
+use super::remembered::RememberedCheckpoint;
 use super::trust::TrustOptions;
 use crate::connection::session::Session;
 
 pub(crate) async fn run(session: &mut Session<'_>, out: Option<&Path>) -> Result<(), Failure> {
     let node = session.node().await?;
-    let remembered = Remembered::for_node(session, &node)?;
+    let remembered = RememberedCheckpoint::for_node(session, &node)?;
     let (heads, _) = TrustOptions::without_cosignatures().verified_heads(session, &node, &[], &remembered).await?;
     let note = heads.head;
     match out {

@@ -18,14 +18,14 @@ use comity_system::file::{NewFile, PRIVATE};
 use indicatif::ProgressBar;
 use serde::Serialize;
 
-use super::remembered::Remembered;
+use super::remembered::RememberedCheckpoint;
 use super::trust::{TrustOptions, not_continued, unproven};
 use super::unsearched::note_restored;
 use super::verdict::{AccessView, BundleView};
 use super::verify::progress;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
-use crate::input::when::{Last, When};
+use crate::input::when::{Last, TimeArgument};
 
 /// The largest bundle that is written, in bytes.
 const BUNDLE_MAX_BYTES: u64 = 1 << 40;
@@ -37,7 +37,7 @@ const AGAINST_MAX: usize = 15;
 pub(crate) struct ExportOptions {
     /// From this instant, the beginning of this day, or so long ago (7d, 12h)
     #[arg(long, value_name = "WHEN")]
-    since: Option<When>,
+    since: Option<TimeArgument>,
     /// Up to this instant, the end of this day, or so long ago
     #[arg(long, value_name = "WHEN")]
     until: Option<Last>,
@@ -111,7 +111,7 @@ pub(crate) async fn prove(
     Ok(())
 }
 
-fn note_too_few(session: &mut Session<'_>, fetched: &Fetched) {
+fn note_too_few(session: &mut Session<'_>, fetched: &FetchedBundle) {
     if !fetched.verified.attested.is_witnessed() {
         session.output.note(
             "too few of the other members have cosigned this checkpoint so far: verify requires their cosignatures",
@@ -133,7 +133,7 @@ fn refuse_to_replace(out: &Path, force: bool) -> Result<(), Failure> {
     Ok(())
 }
 
-struct Fetched {
+struct FetchedBundle {
     verified: Verified,
     /// The older checkpoints that the log is proven to continue.
     continued: Vec<Older>,
@@ -149,9 +149,9 @@ async fn fetch(
     selection: ExportSelection,
     against: &[PathBuf],
     out: Option<&Path>,
-) -> Result<Fetched, Failure> {
+) -> Result<FetchedBundle, Failure> {
     let node = session.node().await?;
-    let remembered = Remembered::for_node(session, &node)?;
+    let remembered = RememberedCheckpoint::for_node(session, &node)?;
     // Cosignatures are required when the bundle is verified, not when it is exported.
     let options = TrustOptions::without_cosignatures();
     let (VerifiedHeads { trust, head, .. }, older) =
@@ -164,14 +164,14 @@ async fn fetch(
     }
     let export = AccessExport::open(&node, selection, sizes.clone()).await.map_err(|error| asked.refused(error))?;
     let file = out.map(|path| NewFile::beside(path, PRIVATE).map_err(Failure::unwritable(path))).transpose()?;
-    let received = Receiving {
+    let received = BundleDownload {
         session,
         trust: &trust,
         member: node.member(),
         asked: &asked,
         what: out.map_or("access log".into(), |out| out.display().to_string()),
     };
-    let Received { verified, only, losses, file, archived } = received.all(export, sizes, file).await?;
+    let ReceivedBundle { verified, only, losses, file, archived } = received.all(export, sizes, file).await?;
     if archived > 0 {
         session.output.note(&format!(
             "leaves before {archived} are archived and are not in this bundle: comity audit segments names the files, each a bundle of its own"
@@ -192,10 +192,10 @@ async fn fetch(
     if let Some((file, path)) = file.zip(out) {
         file.keep(path).map_err(Failure::unwritable(path))?;
     }
-    Ok(Fetched { verified, continued: continued.older, only, losses })
+    Ok(FetchedBundle { verified, continued: continued.older, only, losses })
 }
 
-struct Received {
+struct ReceivedBundle {
     verified: Verified,
     only: Option<(u64, AccessRecord)>,
     losses: Losses,
@@ -204,7 +204,7 @@ struct Received {
     archived: u64,
 }
 
-struct Receiving<'a> {
+struct BundleDownload<'a> {
     session: &'a Session<'a>,
     trust: &'a Trust,
     member: MemberId,
@@ -212,13 +212,13 @@ struct Receiving<'a> {
     what: String,
 }
 
-impl Receiving<'_> {
+impl BundleDownload<'_> {
     async fn all(
         &self,
         mut export: AccessExport,
         sizes: Vec<u64>,
         mut file: Option<NewFile>,
-    ) -> Result<Received, Failure> {
+    ) -> Result<ReceivedBundle, Failure> {
         let mut losses = self.trust.losses_of(self.member);
         let mut checker = Checker::new(self.trust, sizes);
         let (mut bar, mut bytes, mut first, mut archived): (Option<ProgressBar>, _, _, _) = (None, 0, None, 0);
@@ -252,6 +252,6 @@ impl Receiving<'_> {
             Some((number, Ok(record))) if is_only => Some((number, record)),
             _ => None,
         };
-        Ok(Received { verified, only, losses, file, archived })
+        Ok(ReceivedBundle { verified, only, losses, file, archived })
     }
 }

@@ -20,7 +20,7 @@ use comity_offline::failure::Failure;
 use super::calls;
 use crate::input::short_ids::ShortIds;
 use crate::input::typed;
-use crate::input::when::{Last, When};
+use crate::input::when::{Last, TimeArgument};
 
 /// Which accesses are shown. All of the filters must match.
 #[derive(Debug, Clone, Default, Args)]
@@ -36,7 +36,7 @@ pub(super) struct Filter {
     pub(super) partner: Option<MemberId>,
     /// That touched this record, entry, ballot or approval
     #[arg(long, visible_alias = "resource", value_name = "ID")]
-    pub(super) record: Option<Touched>,
+    pub(super) record: Option<ResourceId>,
     /// Of this kind, as RecordService/GetRecord or handshake; with * at the end, all that begin with this text
     #[arg(long, value_name = "ACTION")]
     pub(super) action: Option<String>,
@@ -52,7 +52,7 @@ pub(super) struct Filter {
 pub(crate) struct Period {
     /// From this instant, the beginning of this day, month or quarter, or so long ago (7d, 12h)
     #[arg(long, value_name = "WHEN")]
-    pub(crate) since: Option<When>,
+    pub(crate) since: Option<TimeArgument>,
     /// Up to this instant, the end of this day, month or quarter, or so long ago
     #[arg(long, value_name = "WHEN")]
     pub(crate) until: Option<Last>,
@@ -127,7 +127,7 @@ impl Person {
 /// A resource's id in the letter case that the log uses. In another case a search would wrongly report that nobody
 /// accessed it.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Touched {
+pub(crate) enum ResourceId {
     /// The id of a record, an entry, a ballot, an approval, a gap, a policy, a key or a certificate.
     Id(String),
     /// Any other text. It can be the name of an imported list or of a part of the node, such as `scope`.
@@ -142,7 +142,7 @@ pub(crate) enum Touched {
 )]
 pub(crate) struct PartOfId;
 
-impl FromStr for Touched {
+impl FromStr for ResourceId {
     type Err = PartOfId;
 
     fn from_str(text: &str) -> Result<Self, PartOfId> {
@@ -182,7 +182,7 @@ fn is_part_of_id(text: &str) -> bool {
     is_record || (digits > 0 && text.len() >= 4 && text.bytes().all(|byte| byte.is_ascii_hexdigit()))
 }
 
-impl fmt::Display for Touched {
+impl fmt::Display for ResourceId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (Self::Id(text) | Self::Word(text)) = self;
         f.pad(text)
@@ -217,7 +217,7 @@ impl Filter {
     /// What to say if nothing was found. It names a filter that is probably a mistake.
     pub(super) fn why_empty(&self) -> String {
         let times = self.time.since.zip(self.time.until);
-        if let Some(Touched::Word(word)) = &self.record {
+        if let Some(ResourceId::Word(word)) = &self.record {
             format!(
                 "`{word}` is not an id, so this does not show that nobody looked. The log has no names or titles: search for an id such as FR-P-8K3M9QXT2V4N6R7W, CW-2026-0001 or un-sc:QDi.399"
             )
@@ -263,10 +263,10 @@ mod tests {
             ("g-8k3m9qxt", "G-8K3M9QXT"),
             ("scope", "scope"),
         ] {
-            assert_eq!(typed.parse::<Touched>().unwrap().to_string(), expected);
+            assert_eq!(typed.parse::<ResourceId>().unwrap().to_string(), expected);
         }
         for part in ["fr-p-8k3m", "8k3m", "3f9a01", "q550qjyj"] {
-            assert_eq!(part.parse::<Touched>(), Err(PartOfId), "{part}");
+            assert_eq!(part.parse::<ResourceId>(), Err(PartOfId), "{part}");
         }
     }
 

@@ -10,7 +10,7 @@ use comity_offline::failure::Failure;
 use comity_offline::page::Page;
 
 use super::heads::read_note;
-use super::remembered::Remembered;
+use super::remembered::RememberedCheckpoint;
 use super::trust::{EXPORT_AGAIN, TrustOptions, named_older, not_continued, unproven};
 use super::verdict::BundleView;
 use crate::connection::session::Session;
@@ -27,7 +27,7 @@ pub(crate) fn run(
     let mut older = older.collect::<Result<Vec<_>, Failure>>()?;
     let what = file.display().to_string();
     // Load the remembered heads of all logs, because the bundle's owner is known only after reading it.
-    let remembered = Remembered::all(session, &trust)?;
+    let remembered = RememberedCheckpoint::all(session, &trust)?;
     older.extend(remembered.into_iter().map(|(remembered, note)| remembered.older(note)));
     let sizes = older.iter().map(|older| older.checkpoint.size).collect();
     let owner = bundle::peek(file, &trust).map_err(|problem| unproven(&what, &problem))?.member;
@@ -66,7 +66,7 @@ pub(crate) fn run(
 fn remember(session: &Session<'_>, trust: &Trust, verified: &Verified, continued: &[Older]) -> Result<(), Failure> {
     let note = &verified.proven.header.note;
     let Some(party) = trust.roster.get(verified.attested.member) else { return Ok(()) };
-    let remembered = Remembered::named(session, trust.federation, &party.trust_domain)?;
+    let remembered = RememberedCheckpoint::named(session, trust.federation, &party.trust_domain)?;
     let is_newer = match remembered.read()? {
         None => true,
         Some(known) => {

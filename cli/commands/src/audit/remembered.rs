@@ -22,12 +22,12 @@ use crate::connection::session::Session;
 /// The newest checkpoint that was verified on this machine. It is kept per federation and member, so that all auditors'
 /// contexts share it.
 #[derive(Debug)]
-pub(crate) struct Remembered {
+pub(crate) struct RememberedCheckpoint {
     path: PathBuf,
     trust_domain: TrustDomain,
 }
 
-impl Remembered {
+impl RememberedCheckpoint {
     pub(crate) fn of(session: &Session<'_>, genesis: &Genesis, member: &RosterMember) -> Result<Self, Failure> {
         Self::named(session, genesis.federation(), &member.trust_domain)
     }

@@ -15,14 +15,14 @@ use comity_offline::page::{Page, Style};
 use comity_system::file::read_bounded;
 use jiff::tz::TimeZone;
 
-use super::remembered::Remembered;
+use super::remembered::RememberedCheckpoint;
 use super::sections::Sections;
 use super::summary::Bars;
 use super::{anomalies, from_files, verify};
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 use crate::connection::wire;
-use crate::input::when::{self, Last, When, Whole};
+use crate::input::when::{self, Last, TimeArgument, Whole};
 
 /// The most rows of a list. JSON has all.
 const SHOWN: usize = 100;
@@ -35,7 +35,7 @@ pub(crate) struct Options {
     period: Option<Whole>,
     /// From this instant, or the beginning of this day or period [default: where the last sign-off ends]
     #[arg(long, value_name = "WHEN")]
-    since: Option<When>,
+    since: Option<TimeArgument>,
     /// Up to this instant, or the end of this day or period [default: now]
     #[arg(long, value_name = "WHEN")]
     until: Option<Last>,
@@ -62,7 +62,7 @@ pub(super) async fn run(session: &mut Session<'_>, options: Options) -> Result<(
     let rules = options.rules.as_deref().map(|file| anomalies::rules(Some(file))).transpose()?;
     let archives = from_files::verified_files(session, &options.files).await?;
     let node = session.node().await?;
-    let remembered = Remembered::for_node(session, &node)?;
+    let remembered = RememberedCheckpoint::for_node(session, &node)?;
     let older = Vec::from_iter(remembered.read()?.map(|note| remembered.older(note)));
     let bar = verify::progress(session, 0);
     let progress = |read, all| {

@@ -21,7 +21,7 @@ use super::filter::{Filter, Period};
 use super::sections::Sections;
 use crate::connection::session::Session;
 use crate::connection::wire;
-use crate::input::when::{Last, When};
+use crate::input::when::{Last, TimeArgument};
 
 /// The most keys that are counted, and the most records per key. The output says if there were more.
 const KEYS_MAX: usize = 10_000;
@@ -179,7 +179,7 @@ impl Summary {
         let by = self.by.to_possible_value().map(|value| value.get_name().to_owned()).unwrap_or_default();
         SummaryView {
             by,
-            since: time.since.map(|When(at)| at.to_string()),
+            since: time.since.map(|TimeArgument(at)| at.to_string()),
             until: time.until.map(|Last(at)| at.to_string()),
             accesses: self.accesses,
             rows,

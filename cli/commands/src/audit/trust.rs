@@ -20,7 +20,7 @@ use comity_offline::known_voters::{self, ComparedOption};
 use comity_system::roster_files::read_genesis;
 
 use super::heads::{fetch, read_note};
-use super::remembered::Remembered;
+use super::remembered::RememberedCheckpoint;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 use crate::list::{proven, proven_file};
@@ -88,7 +88,7 @@ impl TrustOptions {
         session: &mut Session<'_>,
         node: &Node,
         against: &[PathBuf],
-        remembered: &Remembered,
+        remembered: &RememberedCheckpoint,
     ) -> Result<(VerifiedHeads, Vec<Older>), Failure> {
         let named = against.iter().map(|path| read_note(path)).collect::<Result<Vec<_>, Failure>>()?;
         let last_verified = remembered.read()?;

@@ -13,7 +13,7 @@ use comity_offline::page::Page;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use serde::Serialize;
 
-use super::remembered::Remembered;
+use super::remembered::RememberedCheckpoint;
 use super::segments;
 use super::trust::TrustOptions;
 use super::verdict::{LossView, losses};
@@ -29,7 +29,7 @@ pub(crate) async fn run(
 ) -> Result<(), Failure> {
     options.expect_no_genesis()?;
     let node = session.node().await?;
-    let remembered = Remembered::for_node(session, &node)?;
+    let remembered = RememberedCheckpoint::for_node(session, &node)?;
     let mut has_retried = false;
     let asked = CallContext::about("access log", "comity node status");
     let (heads, older, proven, index) = loop {

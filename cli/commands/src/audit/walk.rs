@@ -12,7 +12,7 @@ use super::cursor_file::CursorFile;
 use super::filter::Filter;
 use super::from_files::walk_files;
 use super::unsearched::{note_archived, note_loss};
-use crate::connection::following::{self, ConnectionState, Ended, retry_or_fail, retry_or_refuse};
+use crate::connection::following::{self, ConnectionState, StreamEnd, retry_or_fail, retry_or_refuse};
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 
@@ -90,7 +90,11 @@ where
         self.order.next().unwrap_or_default()
     }
 
-    async fn read(&mut self, session: &mut Session<'_>, connection: &mut ConnectionState) -> Result<Ended, Failure> {
+    async fn read(
+        &mut self,
+        session: &mut Session<'_>,
+        connection: &mut ConnectionState,
+    ) -> Result<StreamEnd, Failure> {
         let asked = CallContext::about("access log", "comity node status");
         let node = match session.node().await {
             Ok(node) => node,
@@ -124,7 +128,7 @@ where
         loop {
             let batch = match watch.next().await {
                 Ok(Some(batch)) => batch,
-                Ok(None) => return Ok(Ended::Disconnected(Box::new(Failure::error("the node closed the stream")))),
+                Ok(None) => return Ok(StreamEnd::Disconnected(Box::new(Failure::error("the node closed the stream")))),
                 Err(error) => return retry_or_refuse(&asked, error),
             };
             connection.heard();
@@ -143,11 +147,11 @@ where
                 file.save()?;
             }
             if flow.is_break() || session.output.is_closed() {
-                return Ok(Ended::Done);
+                return Ok(StreamEnd::Done);
             }
             self.order.skip_to(batch.next).map_err(invalid)?;
             if batch.is_last {
-                return Ok(Ended::Done);
+                return Ok(StreamEnd::Done);
             }
         }
     }

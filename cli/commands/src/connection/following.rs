@@ -18,7 +18,7 @@ const BACKOFF_MIN: Duration = Duration::from_millis(200);
 const BACKOFF_MAX: Duration = Duration::from_secs(10);
 
 /// Why a stream ended.
-pub(crate) enum Ended {
+pub(crate) enum StreamEnd {
     /// All requested leaves were read, or stdout was closed.
     Done,
     /// The connection was lost, and should be opened again.
@@ -36,7 +36,8 @@ pub(crate) trait Feed {
     }
 
     /// Connects and reads until the stream ends.
-    async fn read(&mut self, session: &mut Session<'_>, connection: &mut ConnectionState) -> Result<Ended, Failure>;
+    async fn read(&mut self, session: &mut Session<'_>, connection: &mut ConnectionState)
+    -> Result<StreamEnd, Failure>;
 }
 
 /// The state of the connection to the node.
@@ -65,10 +66,10 @@ pub(crate) async fn follow(
     loop {
         let begun = feed.next();
         let lost = match feed.read(session, &mut connection).await? {
-            Ended::Done => return Ok(()),
+            StreamEnd::Done => return Ok(()),
             // A failure of the first attempt is probably a mistake, so report it at once.
-            Ended::Disconnected(failure) if !connection.was_connected => return Err(*failure),
-            Ended::Disconnected(failure) => failure,
+            StreamEnd::Disconnected(failure) if !connection.was_connected => return Err(*failure),
+            StreamEnd::Disconnected(failure) => failure,
         };
         if connection.last_heard.elapsed() > reconnect_timeout {
             return Err(*lost);
@@ -83,12 +84,12 @@ pub(crate) async fn follow(
 }
 
 /// Decides whether to reconnect. A failure with a specific exit code, such as a missing certificate, is final.
-pub(crate) fn retry_or_fail(failure: Failure) -> Result<Ended, Failure> {
-    if failure.exit() == Exit::Error { Ok(Ended::Disconnected(Box::new(failure))) } else { Err(failure) }
+pub(crate) fn retry_or_fail(failure: Failure) -> Result<StreamEnd, Failure> {
+    if failure.exit() == Exit::Error { Ok(StreamEnd::Disconnected(Box::new(failure))) } else { Err(failure) }
 }
 
 /// Decides whether to reconnect. A denied call or a missing resource is final.
-pub(crate) fn retry_or_refuse(asked: &CallContext, error: CallError) -> Result<Ended, Failure> {
+pub(crate) fn retry_or_refuse(asked: &CallContext, error: CallError) -> Result<StreamEnd, Failure> {
     let is_final = matches!(
         error.code(),
         Some(
@@ -101,7 +102,7 @@ pub(crate) fn retry_or_refuse(asked: &CallContext, error: CallError) -> Result<E
     );
     let failure = asked.refused(error);
     let is_final = is_final || failure.exit() == Exit::NotAuthenticated;
-    if is_final { Err(failure) } else { Ok(Ended::Disconnected(Box::new(failure))) }
+    if is_final { Err(failure) } else { Ok(StreamEnd::Disconnected(Box::new(failure))) }
 }
 
 /// INVARIANT: what was printed is on the disk before the cursor moves past it, if the output is a file.

@@ -17,9 +17,9 @@ pub(crate) struct InvalidInstant;
 
 /// An instant from the command line. A duration means that long before now.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct When(pub(crate) Timestamp);
+pub(crate) struct TimeArgument(pub(crate) Timestamp);
 
-impl std::str::FromStr for When {
+impl std::str::FromStr for TimeArgument {
     type Err = InvalidInstant;
 
     fn from_str(text: &str) -> Result<Self, InvalidInstant> {
@@ -29,7 +29,7 @@ impl std::str::FromStr for When {
     }
 }
 
-impl When {
+impl TimeArgument {
     /// Formats it in the local zone and in UTC, so that the user sees how it was understood.
     pub(crate) fn said(self) -> String {
         in_both(self.0, TimeZone::system().to_offset(self.0))
@@ -52,7 +52,7 @@ impl std::str::FromStr for Last {
 
 /// A whole day, month, quarter or year in the local zone, from the command line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Whole(pub(crate) When, pub(crate) Last);
+pub(crate) struct Whole(pub(crate) TimeArgument, pub(crate) Last);
 
 /// The text is not a period.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -68,7 +68,7 @@ impl std::str::FromStr for Whole {
         let (zone, now) = (TimeZone::system(), Timestamp::now());
         let ends = [parse(&days.start().to_string(), now, &zone), last(&days.end().to_string(), now, &zone)];
         let [Ok(first), Ok(last)] = ends else { return Err(InvalidPeriod) };
-        Ok(Self(When(first), Last(last)))
+        Ok(Self(TimeArgument(first), Last(last)))
     }
 }
 

@@ -17,7 +17,7 @@ use comity_core::list::{BallotAnswer, Choice};
 use comity_core::messages::reason::Reason;
 use comity_offline::failure::Failure;
 
-use self::chosen::{ManyBallots, Named};
+use self::chosen::{BallotArgument, ManyBallots};
 use crate::approvals::approve;
 use crate::connection::client_errors::{Explain as _, Explained as _};
 use crate::connection::refusal::CallContext;
@@ -197,13 +197,17 @@ pub(crate) async fn run(command: BallotCommand, session: &mut Session<'_>) -> Re
         BallotCommand::Vote { ballot, choice, many, reason, correct, yes } => {
             let (ballots, choice) = ballots_and_choice(ballot.into_iter().chain(choice).collect())?;
             match many.with(ballots)? {
-                Named::One(ballot) => ask(session, &ballot, BallotAction::Vote { choice, reason, correct }, yes).await,
-                Named::Many(chosen) => many::vote(session, &chosen, many::Vote { choice, reason, correct }, yes).await,
+                BallotArgument::One(ballot) => {
+                    ask(session, &ballot, BallotAction::Vote { choice, reason, correct }, yes).await
+                }
+                BallotArgument::Many(chosen) => {
+                    many::vote(session, &chosen, many::Vote { choice, reason, correct }, yes).await
+                }
             }
         }
         BallotCommand::Acknowledge { ballots, many, yes } => match many.with(ballots)? {
-            Named::One(ballot) => acknowledge(session, &ballot).await,
-            Named::Many(chosen) => many::acknowledge(session, &chosen, yes).await,
+            BallotArgument::One(ballot) => acknowledge(session, &ballot).await,
+            BallotArgument::Many(chosen) => many::acknowledge(session, &chosen, yes).await,
         },
         BallotCommand::Hold { ballot, reason } => ask(session, &ballot, BallotAction::Hold { reason }, false).await,
         BallotCommand::ExtendHold { ballot, holder } => {
@@ -211,12 +215,12 @@ pub(crate) async fn run(command: BallotCommand, session: &mut Session<'_>) -> Re
         }
         BallotCommand::Lift { ballot } => ask(session, &ballot, BallotAction::LiftHold, false).await,
         BallotCommand::Object { ballot, many, reason, yes } => match many.with(ballot)? {
-            Named::One(ballot) => ask(session, &ballot, BallotAction::Object { reason }, yes).await,
-            Named::Many(chosen) => many::object(session, &chosen, reason, yes).await,
+            BallotArgument::One(ballot) => ask(session, &ballot, BallotAction::Object { reason }, yes).await,
+            BallotArgument::Many(chosen) => many::object(session, &chosen, reason, yes).await,
         },
         BallotCommand::Withdraw { ballot, many, yes } => match many.with(ballot)? {
-            Named::One(ballot) => ask(session, &ballot, BallotAction::Withdraw, yes).await,
-            Named::Many(chosen) => many::withdraw(session, chosen, yes).await,
+            BallotArgument::One(ballot) => ask(session, &ballot, BallotAction::Withdraw, yes).await,
+            BallotArgument::Many(chosen) => many::withdraw(session, chosen, yes).await,
         },
     }
 }

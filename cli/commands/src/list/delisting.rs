@@ -112,7 +112,9 @@ pub(crate) async fn run(command: DelistingCommand, session: &mut Session<'_>) ->
         }
     };
     let Some(PendingDelivery { to, approval }) = pending else {
-        return session.output.show(&Registered { id }, |_| format!("{id}  done: no other member has to be notified"));
+        return session
+            .output
+            .show(&RegisteredRequest { id }, |_| format!("{id}  done: no other member has to be notified"));
     };
     warn_if_hidden_from(session, &node, id, to).await;
     approve::deferred(session, &node, approval, |_| false).await
@@ -163,7 +165,7 @@ async fn list(session: &mut Session<'_>, status: Option<StatusFilter>, selection
 }
 
 #[derive(Debug, Clone, Serialize)]
-struct Registered {
+struct RegisteredRequest {
     id: RecordId,
 }
 

@@ -149,13 +149,13 @@ fn entry(view: &mut DiffView, before: Option<&PublicEntry>, after: &PublicEntry,
     match before {
         None => {
             let subject = comity_offline::list::verify::name_of(after).to_owned();
-            view.added.push(Added { entry: id.clone(), subject, proposer: after.proposer.to_string() });
+            view.added.push(AddedEntry { entry: id.clone(), subject, proposer: after.proposer.to_string() });
         }
         Some(before) if voted(before).is_none() && voted(after).is_some() => view.not_annulled.push(id.clone()),
         Some(before) if voted(before) != voted(after) && voted(after).is_some() => {
             let json = |entry: &PublicEntry| serde_json::to_value(voted(entry)).unwrap_or_default();
             let changed = changed_fields(&json(before), &json(after));
-            view.amended.push(Amended { entry: id.clone(), changed });
+            view.amended.push(AmendedEntry { entry: id.clone(), changed });
         }
         Some(_) => {}
     }
@@ -163,10 +163,12 @@ fn entry(view: &mut DiffView, before: Option<&PublicEntry>, after: &PublicEntry,
         match &after.status {
             PublishedStatus::Listed => {}
             PublishedStatus::Delisted(ground) => {
-                view.delisted.push(Delisted { entry: id.clone(), ground: ground.as_str().to_owned() });
+                view.delisted.push(DelistedEntry { entry: id.clone(), ground: ground.as_str().to_owned() });
             }
             PublishedStatus::Withheld => view.withheld.push(id.clone()),
-            PublishedStatus::Merged(into) => view.merged.push(Merged { entry: id.clone(), into: into.to_string() }),
+            PublishedStatus::Merged(into) => {
+                view.merged.push(MergedEntry { entry: id.clone(), into: into.to_string() })
+            }
         }
     }
     for (member, measure, ended) in &after.measures {
@@ -221,13 +223,13 @@ struct DiffView {
     older: BTreeMap<String, Older>,
     a: String,
     b: String,
-    added: Vec<Added>,
-    amended: Vec<Amended>,
-    delisted: Vec<Delisted>,
+    added: Vec<AddedEntry>,
+    amended: Vec<AmendedEntry>,
+    delisted: Vec<DelistedEntry>,
     /// Entries whose annulment is not yet agreed.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     withheld: Vec<String>,
-    merged: Vec<Merged>,
+    merged: Vec<MergedEntry>,
     measures_attached: Vec<MeasureChange>,
     measures_ended: Vec<MeasureChange>,
     /// Entries of the first position that the second lacks.
@@ -252,26 +254,26 @@ impl DiffView {
 }
 
 #[derive(Debug, Clone, Serialize)]
-struct Added {
+struct AddedEntry {
     entry: String,
     subject: String,
     proposer: String,
 }
 
 #[derive(Debug, Clone, Serialize)]
-struct Amended {
+struct AmendedEntry {
     entry: String,
     changed: Vec<String>,
 }
 
 #[derive(Debug, Clone, Serialize)]
-struct Delisted {
+struct DelistedEntry {
     entry: String,
     ground: String,
 }
 
 #[derive(Debug, Clone, Serialize)]
-struct Merged {
+struct MergedEntry {
     entry: String,
     into: String,
 }

@@ -7,7 +7,7 @@ use comity_client::list_export::{ExportStream, NoList, exported_list};
 use comity_offline::failure::Failure;
 use comity_system::list_file::{LIST_MAX_BYTES, ListWriter};
 
-use crate::connection::following::{Ended, retry_or_fail, retry_or_refuse};
+use crate::connection::following::{StreamEnd, retry_or_fail, retry_or_refuse};
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 
@@ -47,8 +47,8 @@ pub(crate) async fn run(
 pub(crate) async fn collect(session: &Session<'_>) -> Result<Result<Vec<u8>, Box<Failure>>, Failure> {
     let asked = CallContext::about("export", "comity list status");
     let later = |ended| match ended {
-        Ended::Disconnected(failure) => Ok(Err(failure)),
-        Ended::Done => Err(Failure::error("the export ended before it began")),
+        StreamEnd::Disconnected(failure) => Ok(Err(failure)),
+        StreamEnd::Done => Err(Failure::error("the export ended before it began")),
     };
     let node = match session.node().await {
         Ok(node) => node,

@@ -8,7 +8,7 @@ use comity_offline::failure::Failure;
 use comity_offline::page::clean;
 
 use crate::connection::client_errors::Explained as _;
-use crate::connection::following::{self, ConnectionState, Ended, retry_or_fail, retry_or_refuse};
+use crate::connection::following::{self, ConnectionState, StreamEnd, retry_or_fail, retry_or_refuse};
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 use crate::input::when;
@@ -16,7 +16,7 @@ use crate::list::publication::in_words;
 
 /// The options of `comity list watch`.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Wanted {
+pub(super) struct WatchOptions {
     /// The first leaf.
     pub(super) from: u64,
     /// Whether a leaf is shown only after it is agreed.
@@ -27,7 +27,7 @@ pub(super) struct Wanted {
     pub(super) reconnect_timeout_s: u64,
 }
 
-pub(super) async fn run(session: &mut Session<'_>, wanted: Wanted) -> Result<(), Failure> {
+pub(super) async fn run(session: &mut Session<'_>, wanted: WatchOptions) -> Result<(), Failure> {
     let mut feed = Feed { next: wanted.from, wanted };
     following::follow(session, &mut feed, Duration::from_secs(wanted.reconnect_timeout_s)).await
 }
@@ -35,7 +35,7 @@ pub(super) async fn run(session: &mut Session<'_>, wanted: Wanted) -> Result<(),
 /// The position in the public log.
 struct Feed {
     next: u64,
-    wanted: Wanted,
+    wanted: WatchOptions,
 }
 
 impl following::Feed for Feed {
@@ -43,7 +43,11 @@ impl following::Feed for Feed {
         self.next
     }
 
-    async fn read(&mut self, session: &mut Session<'_>, connection: &mut ConnectionState) -> Result<Ended, Failure> {
+    async fn read(
+        &mut self,
+        session: &mut Session<'_>,
+        connection: &mut ConnectionState,
+    ) -> Result<StreamEnd, Failure> {
         let asked = CallContext::about("public log", "comity list status");
         let node = match session.node().await {
             Ok(node) => node,
@@ -56,12 +60,12 @@ impl following::Feed for Feed {
         loop {
             connection.heard();
             if self.is_done(session) {
-                return Ok(Ended::Done);
+                return Ok(StreamEnd::Done);
             }
             match leaves.next().await {
                 Ok(Some(ListWatchEvent::Leaf(leaf))) => self.show(session, leaf)?,
                 Ok(Some(ListWatchEvent::Heartbeat)) => {}
-                Ok(None) => return Ok(Ended::Disconnected(Box::new(Failure::error("the node ended the stream")))),
+                Ok(None) => return Ok(StreamEnd::Disconnected(Box::new(Failure::error("the node ended the stream")))),
                 Err(error) => return retry_or_refuse(&asked, error),
             }
         }

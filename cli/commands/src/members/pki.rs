@@ -38,10 +38,10 @@ pub(crate) use self::certificates::record_issued;
 pub(crate) use self::folder::{
     CONTEXTS_FILE, DECISION_KEY_FILE, GENESIS_FILE, MEMBER_FILE, NODE_KEY_FILE, RECOVERY_KEY_FILE, person_folder,
 };
-pub(crate) use self::founding::{Founding, default_trust_domain, found};
+pub(crate) use self::founding::{AuthorityParameters, default_trust_domain, found};
 pub(crate) use self::passphrase::{PassphraseOptions, open_signing_key};
 pub(crate) use self::person_folder::{NodeAccess, address_for_people};
-pub(crate) use self::revoked::{Revoked, Standing};
+pub(crate) use self::revoked::{CertificateStatus, KnownRevocations};
 pub(crate) use self::roots::{read_roots, read_usable_row};
 use crate::connection::session::Session;
 

@@ -9,10 +9,10 @@ use comity_offline::failure::Failure;
 use comity_offline::output::Output;
 
 /// Runs the demonstration.
-pub type Demonstration = for<'a> fn(DemoOptions, &'a mut Output) -> Demonstrating<'a>;
+pub type Demonstration = for<'a> fn(DemoOptions, &'a mut Output) -> RunningDemo<'a>;
 
 /// A running demonstration.
-pub type Demonstrating<'a> = Pin<Box<dyn Future<Output = Result<(), Failure>> + 'a>>;
+pub type RunningDemo<'a> = Pin<Box<dyn Future<Output = Result<(), Failure>> + 'a>>;
 
 /// The options of `comity demo`.
 #[derive(Debug, Clone, Args)]
@@ -34,6 +34,6 @@ pub struct DemoOptions {
 
 /// For unit tests, which start no nodes.
 #[cfg(test)]
-pub(crate) fn no_demonstration(_: DemoOptions, _: &mut Output) -> Demonstrating<'_> {
+pub(crate) fn no_demonstration(_: DemoOptions, _: &mut Output) -> RunningDemo<'_> {
     Box::pin(async { Err(Failure::error("unit tests run no demonstration")) })
 }

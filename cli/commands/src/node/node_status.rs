@@ -17,7 +17,7 @@ use serde::Serialize;
 
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
-use crate::input::when::{When, span};
+use crate::input::when::{TimeArgument, span};
 
 /// The verbs of `comity node`.
 #[derive(Debug, Clone, Subcommand)]
@@ -80,7 +80,7 @@ pub(crate) enum NodeCommand {
     Archive {
         /// Archive leaves from before this instant or day, or older than this (365d)
         #[arg(long, value_name = "WHEN", default_value = "365d")]
-        before: When,
+        before: TimeArgument,
     },
     /// Let the node serve although too few members have confirmed its access log
     ///
@@ -168,7 +168,7 @@ async fn start_unconfirmed(session: &mut Session<'_>, reason: String, yes: bool)
     Ok(())
 }
 
-async fn archive(session: &mut Session<'_>, before: When) -> Result<(), Failure> {
+async fn archive(session: &mut Session<'_>, before: TimeArgument) -> Result<(), Failure> {
     let node = session.node().await?;
     let asked = CallContext::about("access log", "comity node status");
     session.output.note(&format!("leaves from before {}", before.said()));

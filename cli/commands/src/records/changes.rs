@@ -12,7 +12,9 @@ use comity_offline::failure::Failure;
 use comity_offline::output::json_line;
 use comity_offline::page::clean;
 
-use crate::connection::following::{ConnectionState, Ended, Feed, follow, retry_or_fail, retry_or_refuse, save_cursor};
+use crate::connection::following::{
+    ConnectionState, Feed, StreamEnd, follow, retry_or_fail, retry_or_refuse, save_cursor,
+};
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 
@@ -75,7 +77,11 @@ impl Feed for Changes {
         "the cursor".to_owned()
     }
 
-    async fn read(&mut self, session: &mut Session<'_>, connection: &mut ConnectionState) -> Result<Ended, Failure> {
+    async fn read(
+        &mut self,
+        session: &mut Session<'_>,
+        connection: &mut ConnectionState,
+    ) -> Result<StreamEnd, Failure> {
         let node = match session.node_for_long().await {
             Ok(node) => node,
             Err(failure) => return retry_or_fail(failure),
@@ -102,7 +108,7 @@ impl Feed for Changes {
             self.answers += 1;
             self.move_to(session, batch.cursor)?;
             if session.output.is_closed() || (batch.is_current && !self.options.follow) {
-                return Ok(Ended::Done);
+                return Ok(StreamEnd::Done);
             }
         }
     }
@@ -114,7 +120,7 @@ impl Changes {
         session: &mut Session<'_>,
         connection: &mut ConnectionState,
         error: CallError,
-    ) -> Result<Ended, Failure> {
+    ) -> Result<StreamEnd, Failure> {
         if error.reason() != Some(Reason::StartAgain) || self.cursor.is_empty() {
             return retry_or_refuse(&CallContext::about("changes", "comity node status"), error);
         }

@@ -45,7 +45,7 @@ impl ChosenProposals {
         Ok(self.ids.first().copied().filter(|_| self.ids.len() == 1 && self.except.is_empty()))
     }
 
-    pub(super) async fn resolve(self, session: &mut Session<'_>) -> Result<(Node, Vec<Named>), Failure> {
+    pub(super) async fn resolve(self, session: &mut Session<'_>) -> Result<(Node, Vec<ProposalArgument>), Failure> {
         let is_id = |cell: &str| typed::record(cell).map(Ok).ok().or_else(|| short_form(cell).map(Err));
         let in_file = self.file.as_ref().map(|file| id_file::read(file, "a proposal's id", is_id)).transpose()?;
         let node = session.node_for_long().await?;
@@ -60,7 +60,7 @@ impl ChosenProposals {
 }
 
 /// A proposal, and its version if it is known.
-pub(super) type Named = (RecordId, Option<VersionId>);
+pub(super) type ProposalArgument = (RecordId, Option<VersionId>);
 
 pub(super) async fn proposals(node: &Node, title: String) -> Result<Vec<Record>, Failure> {
     let listed = Record::list(node, &RecordFilter { title, ..RecordFilter::of_kind(KIND) }, FETCHED_MAX).await;
@@ -68,7 +68,7 @@ pub(super) async fn proposals(node: &Node, title: String) -> Result<Vec<Record>,
 }
 
 /// The drafts with this title, the oldest first.
-async fn drafts(node: &Node, title: String) -> Result<Vec<Named>, Failure> {
+async fn drafts(node: &Node, title: String) -> Result<Vec<ProposalArgument>, Failure> {
     let is_draft =
         |record: &Record| matches!(record.state, RecordState::Draft | RecordState::Shared) && record.ballot.is_none();
     Ok(proposals(node, title).await?.into_iter().rev().filter(is_draft).map(|it| (it.id, Some(it.etag))).collect())
@@ -99,7 +99,7 @@ async fn whole_ids(node: &Node, ids: Vec<Result<RecordId, String>>) -> Result<Ve
 /// Removes duplicates and exceptions.
 ///
 /// INVARIANT: an exception that removes nothing is refused, because it may be a typing error.
-fn without(mut proposals: Vec<Named>, except: &[RecordId]) -> Result<Vec<Named>, Failure> {
+fn without(mut proposals: Vec<ProposalArgument>, except: &[RecordId]) -> Result<Vec<ProposalArgument>, Failure> {
     let all: BTreeSet<RecordId> = proposals.iter().map(|(id, _)| *id).collect();
     if let Some(unknown) = except.iter().find(|id| !all.contains(id)) {
         let message = format!("--except {unknown}: it is not among these proposals; nothing was done");

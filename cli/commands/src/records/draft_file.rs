@@ -22,7 +22,7 @@ use serde_saphyr::budget::BudgetBreach;
 use serde_saphyr::options::MergeKeyPolicy;
 use serde_saphyr::{Error as YamlError, Options};
 
-pub use self::versioned::Versioned;
+pub use self::versioned::VersionedDocument;
 pub(crate) use self::versioned::{with_version_line, without_version_line};
 use crate::input::typed::{self, LongList};
 
@@ -162,7 +162,7 @@ impl DraftText {
     }
 
     /// Parses and checks the draft of a record.
-    pub(crate) fn document(&self, kind: RecordKind) -> Result<Versioned<Document, VersionId>, DraftFileError> {
+    pub(crate) fn document(&self, kind: RecordKind) -> Result<VersionedDocument<Document, VersionId>, DraftFileError> {
         let (version, document) = match kind {
             RecordKind::Proposal => self.parse_kind(Document::Proposal),
             RecordKind::Opinion => self.parse_kind(Document::Opinion),
@@ -181,14 +181,14 @@ impl DraftText {
             other => other.check(),
         };
         checked.map_err(|violations| DraftFileError::Invalid { file: self.file.clone(), violations })?;
-        Ok(Versioned { version, document })
+        Ok(VersionedDocument { version, document })
     }
 
     fn parse_kind<T: DeserializeOwned>(
         &self,
         kind: fn(T) -> Document,
     ) -> Result<(Option<VersionId>, Document), DraftFileError> {
-        self.parse().map(|Versioned { version, document }| (version, kind(document)))
+        self.parse().map(|VersionedDocument { version, document }| (version, kind(document)))
     }
 }
 

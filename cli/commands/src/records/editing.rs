@@ -15,7 +15,7 @@ use comity_offline::output::in_shell;
 use super::{asked, ensure_kind, get, noun, print_draft, show_command};
 use crate::approvals::approve;
 use crate::connection::session::Session;
-use crate::records::draft_file::{self, Versioned};
+use crate::records::draft_file::{self, VersionedDocument};
 
 const END_SHARES: &str = "to take the record from its partners and save this, repeat it with --end-shares";
 
@@ -25,24 +25,24 @@ pub(super) async fn print_document(session: &mut Session<'_>, kind: RecordKind, 
     let record = get(&session.node().await?, id).await?;
     let version = Some(&record.etag);
     match record.own_document() {
-        Ok(Document::Proposal(document)) => print_draft(session, &Versioned { version, document }),
-        Ok(Document::Incident(document)) => print_draft(session, &Versioned { version, document }),
-        Ok(Document::Evidence(document)) => print_draft(session, &Versioned { version, document }),
-        Ok(Document::Inquiry(document)) => print_draft(session, &Versioned { version, document }),
+        Ok(Document::Proposal(document)) => print_draft(session, &VersionedDocument { version, document }),
+        Ok(Document::Incident(document)) => print_draft(session, &VersionedDocument { version, document }),
+        Ok(Document::Evidence(document)) => print_draft(session, &VersionedDocument { version, document }),
+        Ok(Document::Inquiry(document)) => print_draft(session, &VersionedDocument { version, document }),
         _ => Err(Failure::error(format!("{id}: only a part of it was released: there is nothing to edit"))
             .next(show_command(id))),
     }
 }
 
 /// Which version an edit replaces.
-pub(super) struct Replaced<'a> {
+pub(super) struct ReplacedVersion<'a> {
     /// The option `--etag`. It takes precedence over the file's version.
     pub(super) etag: Option<String>,
     pub(super) file: &'a str,
     pub(super) in_file: Option<VersionId>,
 }
 
-impl Replaced<'_> {
+impl ReplacedVersion<'_> {
     /// The version to name in the call. Without one in option or file, it is the current one.
     pub(super) fn etag(self, record: &Record) -> Result<VersionId, Failure> {
         // The node refuses to change a partner's record, with a better reason.
@@ -101,7 +101,7 @@ fn refused(before: &Record, error: CallError) -> Failure {
 pub(super) async fn edit(
     session: &mut Session<'_>,
     id: RecordId,
-    replaced: Replaced<'_>,
+    replaced: ReplacedVersion<'_>,
     document: &Document,
     shares: Shares,
 ) -> Result<(), Failure> {
@@ -223,7 +223,7 @@ mod tests {
     fn a_file_of_another_version_is_refused_unless_the_option_names_one() {
         let (old, new) = (VersionId::new([1; 16]), VersionId::new([2; 16]));
         let etag = |etag: Option<String>, in_file| {
-            Replaced { etag, file: "f", in_file }.choose(RecordKind::Proposal, ID.parse().unwrap(), new)
+            ReplacedVersion { etag, file: "f", in_file }.choose(RecordKind::Proposal, ID.parse().unwrap(), new)
         };
         assert_eq!(etag(None, Some(old)).unwrap_err().exit(), Exit::Conflict);
         assert!(etag(Some("latest".to_owned()), None).is_err());

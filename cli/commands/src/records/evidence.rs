@@ -14,18 +14,18 @@ use comity_core::{RecordId, RecordKind, VersionId};
 use comity_offline::failure::Failure;
 
 use self::own::own;
-use super::editing::{self, Replaced, Shares};
+use super::editing::{self, ReplacedVersion, Shares};
 use super::{ListOptions, ShareOptions, asked, ensure_kind, get, show_command, show_dry_run};
 use crate::approvals::approve;
 use crate::connection::session::Session;
-use crate::input::when::When;
-use crate::records::draft_file::{self, Versioned};
+use crate::input::when::TimeArgument;
+use crate::records::draft_file::{self, VersionedDocument};
 use crate::sharing::party_groups;
 
 const KIND: RecordKind = RecordKind::Evidence;
 
 /// The hash and the size that a reference has.
-type Expected = (Option<Hex32>, Option<SafeInt>);
+type ExpectedHash = (Option<Hex32>, Option<SafeInt>);
 
 /// The verbs of `comity evidence`.
 #[derive(Debug, Clone, Subcommand)]
@@ -134,7 +134,7 @@ pub(crate) struct Custody {
     to: String,
     /// When [default: now]
     #[arg(long, value_name = "WHEN")]
-    at: Option<When>,
+    at: Option<TimeArgument>,
     /// The number of the seal
     #[arg(long, value_name = "SEAL")]
     seal: Option<String>,
@@ -162,9 +162,9 @@ pub(crate) async fn run(command: EvidenceCommand, session: &mut Session<'_>) -> 
         EvidenceCommand::Conditions(options) => conditions::run(session, options).await,
         EvidenceCommand::Custody(custody) => hand_over(session, custody).await,
         EvidenceCommand::Edit { id, file, etag, shares } => {
-            let Versioned { version, document: described } = read_description(session, &file).await?;
+            let VersionedDocument { version, document: described } = read_description(session, &file).await?;
             let (now, record) = own(session, id).await?;
-            let etag = Replaced { etag, file: &file, in_file: version }.etag(&record)?;
+            let etag = ReplacedVersion { etag, file: &file, in_file: version }.etag(&record)?;
             let document = checked(with_kept_fields(described, &now))?;
             let node = session.node().await?;
             editing::replace(session, &node, etag, &record, &document, shares).await
@@ -181,7 +181,7 @@ pub(crate) async fn run(command: EvidenceCommand, session: &mut Session<'_>) -> 
 async fn read_description(
     session: &mut Session<'_>,
     file: &str,
-) -> Result<Versioned<Box<Evidence>, VersionId>, Failure> {
+) -> Result<VersionedDocument<Box<Evidence>, VersionId>, Failure> {
     party_groups::read_as(session, file, "comity evidence add --example").await
 }
 
@@ -272,7 +272,7 @@ async fn check(session: &mut Session<'_>, id: RecordId, material: &Path) -> Resu
 }
 
 /// The hash in a partner's reference. It reveals the source, so it is only in the view `read_sources`.
-fn released_hash(id: RecordId, record: &Record) -> Result<Expected, Failure> {
+fn released_hash(id: RecordId, record: &Record) -> Result<ExpectedHash, Failure> {
     let originator = id.originator();
     let why = match record.sources_body() {
         Some(SourcesBody::Evidence(sources)) => match sources.sha256 {
@@ -287,8 +287,8 @@ fn released_hash(id: RecordId, record: &Record) -> Result<Expected, Failure> {
 fn ensure_same(
     id: RecordId,
     path: &Path,
-    (expected, bytes): Expected,
-    hashed: &hashing::Hashed,
+    (expected, bytes): ExpectedHash,
+    hashed: &hashing::MaterialHash,
 ) -> Result<(), Failure> {
     let (path, found) = (path.display(), hashed.sha256);
     match expected {

@@ -5,10 +5,10 @@ use comity_core::records::document::LinkTarget;
 use comity_core::{RecordId, RecordKind};
 use comity_offline::failure::Failure;
 
-use super::editing::{self, Replaced, Shares};
+use super::editing::{self, ReplacedVersion, Shares};
 use super::{ListOptions, ShareOptions, ensure_kind, show_dry_run};
 use crate::connection::session::Session;
-use crate::records::draft_file::{self, Versioned};
+use crate::records::draft_file::{self, VersionedDocument};
 use crate::sharing::party_groups::read_document;
 
 const KIND: RecordKind = RecordKind::Incident;
@@ -94,8 +94,8 @@ pub(crate) async fn run(command: IncidentCommand, session: &mut Session<'_>) -> 
         }
         IncidentCommand::Edit { id, file, etag, shares } => {
             ensure_kind(KIND, id)?;
-            let Versioned { version, document } = read_document(session, KIND, &file).await?;
-            editing::edit(session, id, Replaced { etag, file: &file, in_file: version }, &document, shares).await
+            let VersionedDocument { version, document } = read_document(session, KIND, &file).await?;
+            editing::edit(session, id, ReplacedVersion { etag, file: &file, in_file: version }, &document, shares).await
         }
         IncidentCommand::Show { id, document: true } => editing::print_document(session, KIND, id).await,
         IncidentCommand::Show { id, document: false } => super::show(session, KIND, id).await,

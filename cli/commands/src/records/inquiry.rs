@@ -10,7 +10,7 @@ use comity_offline::failure::Failure;
 use comity_offline::member_codes::{banner_in_cell, in_cell};
 use comity_offline::page::table;
 
-use super::editing::{self, Replaced, Shares};
+use super::editing::{self, ReplacedVersion, Shares};
 use super::view::{RecordsView, title};
 use super::warn_if_overdue;
 use super::{ShareOptions, ensure_kind, show_dry_run};
@@ -18,7 +18,7 @@ use crate::approvals::approve;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 use crate::input::selection::Selection;
-use crate::records::draft_file::{self, Versioned};
+use crate::records::draft_file::{self, VersionedDocument};
 use crate::sharing::party_groups::read_document;
 
 const KIND: RecordKind = RecordKind::Inquiry;
@@ -119,12 +119,12 @@ pub(crate) async fn run(command: InquiryCommand, session: &mut Session<'_>) -> R
         }
         InquiryCommand::Edit { id, file, etag, end_shares } => {
             ensure_kind(KIND, id)?;
-            let Versioned { version, document } = read_document(session, KIND, &file).await?;
+            let VersionedDocument { version, document } = read_document(session, KIND, &file).await?;
             warn_if_overdue(session, &document);
             editing::edit(
                 session,
                 id,
-                Replaced { etag, file: &file, in_file: version },
+                ReplacedVersion { etag, file: &file, in_file: version },
                 &document,
                 Shares { end_shares, ..Shares::default() },
             )

@@ -4,11 +4,11 @@ use clap::Subcommand;
 use comity_core::{RecordId, RecordKind};
 use comity_offline::failure::Failure;
 
-use super::editing::{self, Replaced, Shares};
+use super::editing::{self, ReplacedVersion, Shares};
 use super::tabling::{self, TableOptions};
 use super::{ListOptions, ShareOptions, ensure_kind, show_dry_run};
 use crate::connection::session::Session;
-use crate::records::draft_file::Versioned;
+use crate::records::draft_file::VersionedDocument;
 use crate::records::{draft_file, drafts};
 use crate::sharing::party_groups;
 
@@ -119,14 +119,14 @@ pub(crate) async fn run(command: ProposalCommand, session: &mut Session<'_>) -> 
         }
         ProposalCommand::Edit { id, file, etag, shares, dry_run } => {
             ensure_kind(KIND, id)?;
-            let Versioned { version, document } = party_groups::read_document(session, KIND, &file).await?;
+            let VersionedDocument { version, document } = party_groups::read_document(session, KIND, &file).await?;
             if dry_run {
                 if version.is_some() {
                     session.output.note("the node is not called, so the file's version is not checked");
                 }
                 return show_dry_run(session, &document);
             }
-            editing::edit(session, id, Replaced { etag, file: &file, in_file: version }, &document, shares).await
+            editing::edit(session, id, ReplacedVersion { etag, file: &file, in_file: version }, &document, shares).await
         }
         ProposalCommand::Show { id, document: true } => editing::print_document(session, KIND, id).await,
         ProposalCommand::Show { id, document: false } => super::show(session, KIND, id).await,

@@ -12,7 +12,7 @@ use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use comity_offline::page::one_line;
 
-use super::chosen::{ChosenProposals, Named};
+use super::chosen::{ChosenProposals, ProposalArgument};
 use super::{asked, get};
 use crate::approvals::approve;
 use crate::approvals::batches::{ensure_fits, set_refused};
@@ -85,7 +85,11 @@ async fn table_one(
 }
 
 /// Selects the proposals that a filter may table, in the same order.
-async fn taken_along(node: &Node, mut proposals: Vec<Named>, session: &mut Session<'_>) -> Result<Vec<Named>, Failure> {
+async fn taken_along(
+    node: &Node,
+    mut proposals: Vec<ProposalArgument>,
+    session: &mut Session<'_>,
+) -> Result<Vec<ProposalArgument>, Failure> {
     let ids: Vec<RecordId> = proposals.iter().map(|(id, _)| *id).collect();
     let mut drafts = Draft::list(node, &ids).await.map_err(|error| set_refused("proposals", error))?;
     filtered_drafts::leave_out(node, Filtered::drafts(&drafts).for_tabling(), &mut drafts, |_| true, session).await?;

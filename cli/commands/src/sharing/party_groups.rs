@@ -14,7 +14,7 @@ use serde::de::DeserializeOwned;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 use crate::input::typed::{self, PartyList};
-use crate::records::draft_file::{DraftFileError, DraftText, Versioned};
+use crate::records::draft_file::{DraftFileError, DraftText, VersionedDocument};
 
 pub(crate) const LIST_COMMAND: &str = "comity policy group list";
 
@@ -82,7 +82,7 @@ pub(crate) async fn read_document(
     session: &mut Session<'_>,
     kind: RecordKind,
     source: &str,
-) -> Result<Versioned<Document, VersionId>, Failure> {
+) -> Result<VersionedDocument<Document, VersionId>, Failure> {
     let example = format!("comity {kind} {} --example", if kind == RecordKind::Proposal { "draft" } else { "add" });
     read_expanded(session, source, &example).await?.document(kind).map_err(|error| invalid(error, &example))
 }

@@ -23,7 +23,7 @@ use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 use crate::connection::wire;
 use crate::input::when;
-use crate::records::draft_file::{Versioned, with_version_line, without_version_line};
+use crate::records::draft_file::{VersionedDocument, with_version_line, without_version_line};
 use crate::sharing::party_groups::{self, party_or_group};
 
 /// The same example and schema files that the node's policy crate uses.
@@ -206,7 +206,7 @@ pub(crate) async fn run(command: PolicyCommand, session: &mut Session<'_>) -> Re
 }
 
 async fn apply(session: &mut Session<'_>, party: MemberId, file: &str) -> Result<(), Failure> {
-    let Versioned { version, document: text } = without_version_line(&read_policy(file)?, COMMENT);
+    let VersionedDocument { version, document: text } = without_version_line(&read_policy(file)?, COMMENT);
     let node = session.node().await?;
     let approval = Policy::apply(&node, party, text.clone(), version).await.map_err(|error| {
         let next = if error.code() == Some(StatusCode::Aborted) {

@@ -11,12 +11,12 @@ use crate::connection::refusal::CallContext;
 use crate::records::view::title;
 
 /// An action with the titles of its first records.
-pub(super) struct Named {
+pub(super) struct TitledTakeBack {
     take_back: TakeBack,
     titles: Titles,
 }
 
-impl Named {
+impl TitledTakeBack {
     /// `None` for any other action.
     pub(super) async fn of(node: &Node, approval: &Approval) -> Result<Option<Self>, Failure> {
         let Some(take_back) = approval.take_back().cloned() else { return Ok(None) };

@@ -33,7 +33,7 @@ pub(super) struct TickOptions {
 }
 
 #[derive(Serialize)]
-struct Ticked {
+struct TickResult {
     tick: Tick,
     ids: Vec<String>,
     undone: bool,
@@ -64,7 +64,7 @@ pub(super) async fn run(options: TickOptions, session: &mut Session<'_>) -> Resu
         let ticked = Tasks::tick(&node, tick, ids.clone(), undo).await;
         ticked.map_err(|error| CallContext::about("task", "comity tasks").refused(error).next(&list))?;
     }
-    let view = Ticked { tick, ids, undone: undo };
+    let view = TickResult { tick, ids, undone: undo };
     session.output.show(&view, |_| {
         let lines = view.ids.iter().map(|id| format!("{id}  {}", if undo { "open again" } else { tick.as_str() }));
         if view.ids.is_empty() { "nothing to tick off".to_owned() } else { lines.collect::<Vec<_>>().join("\n") }

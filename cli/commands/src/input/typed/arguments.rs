@@ -153,7 +153,7 @@ fn argument(arg: Arg, short: &ShortIds) -> Arg {
         return arg.value_parser(date);
     }
     if is::<Timestamp>(&arg) {
-        return arg.value_parser(|typed: &str| typed.parse().map(|when::When(at)| Timestamp::from_jiff(at)));
+        return arg.value_parser(|typed: &str| typed.parse().map(|when::TimeArgument(at)| Timestamp::from_jiff(at)));
     }
     if is::<EntryId>(&arg) {
         return arg.value_parser(entry);

@@ -107,7 +107,7 @@ pub(super) fn quoted(value: &str) -> String {
     serde_json::Value::from(value).to_string()
 }
 
-enum Open {
+enum OpenCollection {
     Mapping {
         /// The field that contains it. Empty in a list.
         field: String,
@@ -122,15 +122,17 @@ enum Open {
     },
 }
 
-fn path_of(open: &[Open]) -> String {
-    let fields = open.iter().map(|(Open::Mapping { field, .. } | Open::Sequence { field, .. })| field.as_str());
+fn path_of(open: &[OpenCollection]) -> String {
+    let fields = open
+        .iter()
+        .map(|(OpenCollection::Mapping { field, .. } | OpenCollection::Sequence { field, .. })| field.as_str());
     fields.filter(|field| !field.is_empty()).collect::<Vec<_>>().join(".")
 }
 
 /// The byte ranges of the keys and values to normalize, with their replacements.
 fn changes(document: &str) -> Result<Vec<(Range<usize>, String)>, LongList> {
     let mut found = Vec::new();
-    let mut open: Vec<Open> = Vec::new();
+    let mut open: Vec<OpenCollection> = Vec::new();
     for event in Parser::new_from_str(document).take(MAX_EVENTS) {
         // The real parser reports invalid YAML later, with its position.
         let Ok((event, span)) = event else { break };
@@ -138,8 +140,8 @@ fn changes(document: &str) -> Result<Vec<(Range<usize>, String)>, LongList> {
             break;
         }
         let field = match open.last_mut() {
-            Some(Open::Mapping { key, .. }) => key.take(),
-            Some(Open::Sequence { field, items }) => {
+            Some(OpenCollection::Mapping { key, .. }) => key.take(),
+            Some(OpenCollection::Sequence { field, items }) => {
                 *items += usize::from(matches!(event, Event::Scalar { .. } | Event::MappingStart { .. }));
                 if *items > LongList::MAX_ITEMS {
                     return Err(LongList { path: path_of(&open) });
@@ -154,7 +156,7 @@ fn changes(document: &str) -> Result<Vec<(Range<usize>, String)>, LongList> {
                 let is_line = |range: &Range<usize>| document.get(range.clone()).is_some_and(|it| !it.contains('\n'));
                 let range = span.byte_range().filter(is_line);
                 match (open.last_mut(), field) {
-                    (Some(Open::Mapping { key, .. }), None) => {
+                    (Some(OpenCollection::Mapping { key, .. }), None) => {
                         let name = field_name(&value);
                         if let (Cow::Owned(name), Some(range)) = (&name, range) {
                             let is_plain = matches!(style, ScalarStyle::Plain { .. });
@@ -172,15 +174,17 @@ fn changes(document: &str) -> Result<Vec<(Range<usize>, String)>, LongList> {
                 }
             }
             Event::MappingStart { .. } => {
-                let is_item = matches!(open.last(), Some(Open::Sequence { .. }));
-                open.push(Open::Mapping { field: field.filter(|_| !is_item).unwrap_or_default(), key: None });
+                let is_item = matches!(open.last(), Some(OpenCollection::Sequence { .. }));
+                open.push(OpenCollection::Mapping { field: field.filter(|_| !is_item).unwrap_or_default(), key: None });
             }
-            Event::SequenceStart { .. } => open.push(Open::Sequence { field: field.unwrap_or_default(), items: 0 }),
+            Event::SequenceStart { .. } => {
+                open.push(OpenCollection::Sequence { field: field.unwrap_or_default(), items: 0 })
+            }
             Event::MappingEnd { .. } | Event::SequenceEnd { .. } => drop(open.pop()),
             Event::Alias { .. } => {}
             // This event is not a value, so the key still waits for one.
             _ => {
-                if let (Some(Open::Mapping { key, .. }), Some(field)) = (open.last_mut(), field) {
+                if let (Some(OpenCollection::Mapping { key, .. }), Some(field)) = (open.last_mut(), field) {
                     *key = Some(field);
                 }
             }

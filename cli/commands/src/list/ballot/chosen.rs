@@ -38,13 +38,13 @@ pub(crate) struct ManyBallots {
 
 /// What the command line names, before the node is called.
 #[derive(Debug)]
-pub(super) enum Named {
+pub(super) enum BallotArgument {
     One(String),
-    Many(Chosen),
+    Many(BallotSelection),
 }
 
 #[derive(Debug)]
-pub(super) struct Chosen {
+pub(super) struct BallotSelection {
     /// Empty for all open ballots.
     ids: Vec<String>,
     pub(super) class: BallotClass,
@@ -53,12 +53,12 @@ pub(super) struct Chosen {
 }
 
 impl ManyBallots {
-    pub(super) fn with(self, typed: Vec<String>) -> Result<Named, Failure> {
+    pub(super) fn with(self, typed: Vec<String>) -> Result<BallotArgument, Failure> {
         let Self { all_open, delistings, file, from, except } = self;
         if let ([one], false, None, [], []) =
             (typed.as_slice(), all_open || delistings, &file, from.as_slice(), except.as_slice())
         {
-            return Ok(Named::One(one.clone()));
+            return Ok(BallotArgument::One(one.clone()));
         }
         if let Some(first) = typed.first().filter(|_| all_open || file.is_some()) {
             let message = format!(
@@ -81,7 +81,7 @@ impl ManyBallots {
             }
             None => typed,
         };
-        Ok(Named::Many(Chosen { ids, class: BallotClass::new(delistings), from, except }))
+        Ok(BallotArgument::Many(BallotSelection { ids, class: BallotClass::new(delistings), from, except }))
     }
 }
 
@@ -89,7 +89,7 @@ fn is_ballot(digits: &str) -> bool {
     (DIGITS_MIN..=DIGITS).contains(&digits.len()) && digits.bytes().all(|byte| byte.is_ascii_hexdigit())
 }
 
-impl Chosen {
+impl BallotSelection {
     /// Whether nobody has named the ballots.
     pub(super) fn is_filter(&self) -> bool {
         self.ids.is_empty()
@@ -164,9 +164,9 @@ mod tests {
     #[test]
     fn one_id_alone_is_not_a_set() {
         let all_open = || ManyBallots { all_open: true, ..ManyBallots::default() };
-        assert!(matches!(ManyBallots::default().with(words("3f9a")), Ok(Named::One(_))));
-        assert!(matches!(ManyBallots::default().with(words("3f9a 3f9b")), Ok(Named::Many(_))));
-        assert!(matches!(all_open().with(Vec::new()), Ok(Named::Many(_))));
+        assert!(matches!(ManyBallots::default().with(words("3f9a")), Ok(BallotArgument::One(_))));
+        assert!(matches!(ManyBallots::default().with(words("3f9a 3f9b")), Ok(BallotArgument::Many(_))));
+        assert!(matches!(all_open().with(Vec::new()), Ok(BallotArgument::Many(_))));
         assert!(all_open().with(words("3f9a")).is_err() && ManyBallots::default().with(Vec::new()).is_err());
         assert!(ManyBallots::default().with(words("3f9a no")).is_err());
     }

@@ -12,7 +12,7 @@ use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use comity_offline::page::{Style, table};
 
-use super::chosen::Chosen;
+use super::chosen::BallotSelection;
 use crate::approvals::approve;
 use crate::approvals::batches::{left_out_table, name_in_cell, set_refused};
 use crate::connection::client_errors::{Explain as _, Explained as _};
@@ -27,7 +27,12 @@ pub(super) struct Vote {
     pub(super) correct: bool,
 }
 
-pub(super) async fn vote(session: &mut Session<'_>, chosen: &Chosen, vote: Vote, yes: bool) -> Result<(), Failure> {
+pub(super) async fn vote(
+    session: &mut Session<'_>,
+    chosen: &BallotSelection,
+    vote: Vote,
+    yes: bool,
+) -> Result<(), Failure> {
     let Vote { choice, reason, correct } = vote;
     let node = session.node_for_long().await?;
     session.output.working("reading the open ballots");
@@ -63,7 +68,7 @@ pub(super) async fn vote(session: &mut Session<'_>, chosen: &Chosen, vote: Vote,
 
 pub(super) async fn object(
     session: &mut Session<'_>,
-    chosen: &Chosen,
+    chosen: &BallotSelection,
     reason: String,
     yes: bool,
 ) -> Result<(), Failure> {
@@ -94,7 +99,7 @@ pub(super) async fn object(
     approve::deferred_set(session, &node, requested, is_asked).await
 }
 
-pub(super) async fn withdraw(session: &mut Session<'_>, chosen: Chosen, yes: bool) -> Result<(), Failure> {
+pub(super) async fn withdraw(session: &mut Session<'_>, chosen: BallotSelection, yes: bool) -> Result<(), Failure> {
     let node = session.node_for_long().await?;
     session.output.working("reading the open ballots");
     let open = OpenBallots::get(&node).await.map_err(|error| set_refused("ballots", error))?;
@@ -112,7 +117,7 @@ pub(super) async fn withdraw(session: &mut Session<'_>, chosen: Chosen, yes: boo
     approve::deferred_set(session, &node, requested, is_asked).await
 }
 
-pub(super) async fn acknowledge(session: &mut Session<'_>, chosen: &Chosen, yes: bool) -> Result<(), Failure> {
+pub(super) async fn acknowledge(session: &mut Session<'_>, chosen: &BallotSelection, yes: bool) -> Result<(), Failure> {
     let node = session.node_for_long().await?;
     let refused = |error| set_refused("acknowledgements", error);
     session.output.working("reading the open ballots");

@@ -14,7 +14,7 @@ use comity_publish::{FollowedFolder, FollowedList};
 use super::attempt::{NotPublished, once};
 use super::checked;
 use super::options::PublishOptions;
-use crate::connection::following::{Ended, retry_or_fail, retry_or_refuse};
+use crate::connection::following::{StreamEnd, retry_or_fail, retry_or_refuse};
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 use crate::node::node_process::stopped;
@@ -75,8 +75,8 @@ async fn follow(
         {
             searched = searched.max(size);
             match tokio::time::timeout(IDLE_TIMEOUT, wait_for_change(session, size, &mut searched)).await {
-                Ok(Ok(Ended::Done)) => tokio::time::sleep(BATCH_DELAY).await,
-                Ok(Ok(Ended::Disconnected(failure))) => {
+                Ok(Ok(StreamEnd::Done)) => tokio::time::sleep(BATCH_DELAY).await,
+                Ok(Ok(StreamEnd::Disconnected(failure))) => {
                     wait(session, &failure).await;
                     continue;
                 }
@@ -104,7 +104,7 @@ async fn wait(session: &mut Session<'_>, failure: &Failure) {
 
 /// Waits until the agreed log has more than `size` leaves, or a leaf from `searched` on annuls an entry. An annulment does not wait for
 /// agreement, which may take days if many nodes are down.
-async fn wait_for_change(session: &Session<'_>, size: u64, searched: &mut u64) -> Result<Ended, Failure> {
+async fn wait_for_change(session: &Session<'_>, size: u64, searched: &mut u64) -> Result<StreamEnd, Failure> {
     let node = match session.node().await {
         Ok(node) => node,
         Err(failure) => return retry_or_fail(failure),
@@ -126,7 +126,7 @@ async fn wait_for_leaf(
     from: u64,
     agreed_only: bool,
     mut is_wanted: impl FnMut(PublicLeaf) -> bool,
-) -> Result<Ended, Failure> {
+) -> Result<StreamEnd, Failure> {
     let asked = CallContext::about("public log", "comity list status");
     let mut leaves = match ListWatch::open(node, from, agreed_only).await {
         Ok(leaves) => leaves,
@@ -136,11 +136,11 @@ async fn wait_for_leaf(
         match leaves.next().await {
             Ok(Some(ListWatchEvent::Leaf(leaf))) => {
                 if is_wanted(leaf) {
-                    return Ok(Ended::Done);
+                    return Ok(StreamEnd::Done);
                 }
             }
             Ok(Some(ListWatchEvent::Heartbeat)) => {}
-            Ok(None) => return Ok(Ended::Disconnected(Box::new(Failure::error("the node ended the stream")))),
+            Ok(None) => return Ok(StreamEnd::Disconnected(Box::new(Failure::error("the node ended the stream")))),
             Err(error) => return retry_or_refuse(&asked, error),
         }
     }

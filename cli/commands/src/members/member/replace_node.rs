@@ -21,7 +21,7 @@ use comity_system::file::write_whole;
 use self::left_over::LeftOver;
 use self::new_node::{NewNode, NodeAuthority};
 pub(crate) use self::options::ReplaceNodeOptions;
-use self::signed::Signed;
+use self::signed::SignedReplacementView;
 use crate::connection::session::Session;
 use crate::members::member::keys_folder::{self, REPLACEMENT_FOLDER};
 use crate::members::member::submit::COMMAND_FILE;
@@ -44,7 +44,7 @@ pub(super) fn run(options: &ReplaceNodeOptions, session: &mut Session<'_>) -> Re
         (None, None) => format!("{}-{}", options.member.to_lowercase(), standing.incarnation + 1).into(),
     };
     if keys.is_some() && folder.join(COMMAND_FILE).exists() {
-        let signed = Signed::read(&invitation, &folder)?;
+        let signed = SignedReplacementView::read(&invitation, &folder)?;
         signed.ensure_as_asked(options, standing)?;
         return signed.show(session, keys);
     }
@@ -53,7 +53,7 @@ pub(super) fn run(options: &ReplaceNodeOptions, session: &mut Session<'_>) -> Re
         fs::remove_dir_all(&folder).map_err(|error| keys_folder::not_deleted(&folder, &error))?;
     }
     sign(session, options, &invitation, standing, &folder)?;
-    Signed::read(&invitation, &folder)?.show(session, keys)
+    SignedReplacementView::read(&invitation, &folder)?.show(session, keys)
 }
 
 /// Writes the new node's keys and the signed command.

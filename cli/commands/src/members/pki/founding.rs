@@ -12,7 +12,7 @@ use comity_system::now;
 use super::folder::{DECISION_KEY_FILE, MEMBER_FILE, NODE_KEY_FILE, RECOVERY_KEY_FILE, remove};
 
 /// The parameters of a new member's authority and keys.
-pub(crate) struct Founding {
+pub(crate) struct AuthorityParameters {
     pub(crate) member: MemberId,
     pub(crate) trust_domain: TrustDomain,
     pub(crate) endpoint: String,
@@ -30,11 +30,11 @@ pub(crate) fn default_trust_domain(member: MemberId) -> Result<TrustDomain, Fail
 
 /// Makes the three keys, member.json, and the authority unless the member has its own PKI.
 pub(crate) fn found(
-    founding: Founding,
+    founding: AuthorityParameters,
     folder: &Path,
     force: bool,
 ) -> Result<(Option<Authority>, RosterMember), Failure> {
-    let Founding { member, trust_domain, endpoint, ceiling, voting, mut roots_pem, passphrase } = founding;
+    let AuthorityParameters { member, trust_domain, endpoint, ceiling, voting, mut roots_pem, passphrase } = founding;
     let authority =
         roots_pem.is_empty().then(|| Authority::create(member, &trust_domain, now(), pki::AUTHORITY_VALID_DAYS));
     let authority = authority.transpose().map_err(Failure::error)?.map(|made| made.with_passphrase(passphrase.clone()));

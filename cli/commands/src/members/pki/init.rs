@@ -11,7 +11,7 @@ use comity_offline::page::Page;
 use serde::Serialize;
 
 use super::folder::{DECISION_KEY_FILE, FolderOptions, MEMBER_FILE, NODE_KEY_FILE, RECOVERY_KEY_FILE, in_folder};
-use super::founding::{Founding, default_trust_domain, found};
+use super::founding::{AuthorityParameters, default_trust_domain, found};
 use super::overwrite::{Overwrite, check_overwrite};
 use super::passphrase::PassphraseOptions;
 use super::roots::read_roots;
@@ -78,7 +78,7 @@ pub(super) fn run(session: &mut Session<'_>, options: InitOptions) -> Result<(),
     let passphrase = options.passphrase.for_new_keys(session, options.encrypt)?;
     let encrypted = passphrase.is_some();
     let (endpoint, ceiling, voting) = (options.endpoint, options.ceiling, !options.recipient);
-    let founding = Founding { member, trust_domain, endpoint, ceiling, voting, roots_pem, passphrase };
+    let founding = AuthorityParameters { member, trust_domain, endpoint, ceiling, voting, roots_pem, passphrase };
     let (authority, row) = found(founding, &folder, overwrite.force)?;
     let view = InitView {
         member: member.to_string(),

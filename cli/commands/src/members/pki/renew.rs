@@ -25,7 +25,7 @@ use super::folder::{BROWSER_FOLDER, FolderOptions, MEMBER_FILE, entries};
 use super::local_node::LocalNode;
 use super::node_lists::{NodeLists, NodeOptions};
 use super::passphrase::PassphraseOptions;
-use super::revoked::Revoked;
+use super::revoked::KnownRevocations;
 use crate::connection::session::Session;
 use crate::input::when;
 
@@ -58,7 +58,7 @@ pub(super) async fn run(session: &mut Session<'_>, options: &RenewOptions, now: 
     let former_roots = if row.exists() { read_row(&row)?.roots_pem } else { Vec::new() };
     let risk = "somebody who was revoked since gets a working certificate";
     let NodeLists { local, lists, .. } = options.node.read(session, &options.folder, Some(risk)).await?;
-    let revoked = Revoked::read(&folder, options.folder.member, lists.as_deref().unwrap_or_default())?;
+    let revoked = KnownRevocations::read(&folder, options.folder.member, lists.as_deref().unwrap_or_default())?;
     let console_root_pem = console_authority::certificate(&folder);
     let rules = Rules { root_pem, console_root_pem, former_roots, revoked, all: options.all, now };
 

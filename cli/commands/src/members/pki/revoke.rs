@@ -23,7 +23,7 @@ use rustls_pki_types::pem::PemObject as _;
 use serde::Serialize;
 
 use self::list_file::ListFile;
-use self::selection::{Selected, SelectionOptions};
+use self::selection::{SelectedCertificate, SelectionOptions};
 use super::certificates::authorities;
 use super::folder::FolderOptions;
 use super::local_node::LocalNode;
@@ -57,7 +57,7 @@ pub(super) async fn run(session: &mut Session<'_>, options: &RevokeOptions) -> R
         session.output.note(&limit);
     }
     let by_authority = options.selection.select(&options.folder, now())?;
-    let all: Vec<&Selected> = by_authority.iter().flat_map(|(_, selected)| selected).collect();
+    let all: Vec<&SelectedCertificate> = by_authority.iter().flat_map(|(_, selected)| selected).collect();
     let named: Vec<String> = all.iter().map(|selected| selected.to_string()).collect();
     let what = format!("these certificates will be revoked, which cannot be undone: {}", named.join("; "));
     session.confirm(&what, member.as_str(), options.yes)?;
@@ -169,7 +169,7 @@ fn write_list(
     session: &mut Session<'_>,
     options: &RevokeOptions,
     certificate: &Path,
-    selected: &[Selected],
+    selected: &[SelectedCertificate],
     of_node: &[RevocationList],
 ) -> Result<(ListView, String), Failure> {
     let authority = open(session, options, certificate)?;
@@ -206,7 +206,7 @@ fn submit_command(file: &Path) -> String {
 
 #[derive(Debug, Default, Serialize)]
 struct View {
-    revoked: Vec<Selected>,
+    revoked: Vec<SelectedCertificate>,
     lists: Vec<ListView>,
     /// Always empty. Scripts for 0.8.0 read it.
     cannot_enforce: Vec<MemberId>,

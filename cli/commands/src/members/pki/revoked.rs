@@ -11,7 +11,7 @@ use comity_offline::failure::Failure;
 use super::certificates::certificates_in;
 
 /// The revocations in a member's folder and at its node.
-pub(crate) struct Revoked {
+pub(crate) struct KnownRevocations {
     known: Vec<CertificateInfo>,
     serials: BTreeSet<Serial>,
     keys: BTreeSet<Vec<u8>>,
@@ -21,7 +21,7 @@ pub(crate) struct Revoked {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Standing {
+pub(crate) enum CertificateStatus {
     NotRevoked,
     /// It had expired when a list was made that has certificates which the folder lacks. One of them may be its renewal.
     /// The same holds for a person of whom the folder has no certificate at all, as a new folder has none.
@@ -30,7 +30,7 @@ pub(crate) enum Standing {
     Revoked,
 }
 
-impl Revoked {
+impl KnownRevocations {
     pub(crate) fn read(keys: &Path, member: MemberId, of_node: &[RevocationList]) -> Result<Self, Failure> {
         let unreadable = |path: &Path| {
             let message =
@@ -53,29 +53,29 @@ impl Revoked {
         Ok(Self { known, serials, keys, of_folder, with_unknown })
     }
 
-    pub(super) fn standing(&self, certificate: &CertificateInfo) -> Standing {
+    pub(super) fn standing(&self, certificate: &CertificateInfo) -> CertificateStatus {
         if self.serials.contains(&Serial::new(&certificate.serial)) || self.keys.contains(&certificate.public_key) {
-            Standing::Revoked
+            CertificateStatus::Revoked
         } else if self
             .with_unknown
             .iter()
             .any(|list| certificate.not_after < list.made_at && certificate.is_issued_by(&list.pem))
         {
-            Standing::Unknown
+            CertificateStatus::Unknown
         } else {
-            Standing::NotRevoked
+            CertificateStatus::NotRevoked
         }
     }
 
     /// The standing of the newest certificate for this key.
-    pub(super) fn of_key(&self, public_key: &[u8]) -> Standing {
+    pub(super) fn of_key(&self, public_key: &[u8]) -> CertificateStatus {
         self.of_newest(|known| known.public_key == public_key)
     }
 
     /// The standing of a person's newest certificate, because a person who stays gets a new one after a revocation.
-    pub(crate) fn of_person(&self, role: Role, name: &str) -> Standing {
+    pub(crate) fn of_person(&self, role: Role, name: &str) -> CertificateStatus {
         if !self.knows(role, name) && !self.with_unknown.is_empty() {
-            return Standing::Unknown;
+            return CertificateStatus::Unknown;
         }
         self.of_newest(|known| known.id.role() == role && known.id.name() == name)
     }
@@ -85,10 +85,10 @@ impl Revoked {
         self.known.iter().any(|known| known.id.role() == role && known.id.name() == name)
     }
 
-    fn of_newest(&self, is_meant: impl Fn(&&CertificateInfo) -> bool) -> Standing {
+    fn of_newest(&self, is_meant: impl Fn(&&CertificateInfo) -> bool) -> CertificateStatus {
         let newest = self.known.iter().filter(&is_meant).map(|known| known.not_before).max();
         let newest = self.known.iter().filter(&is_meant).filter(|known| Some(known.not_before) == newest);
-        newest.map(|known| self.standing(known)).min().unwrap_or(Standing::NotRevoked)
+        newest.map(|known| self.standing(known)).min().unwrap_or(CertificateStatus::NotRevoked)
     }
 
     /// A warning, if this folder cannot know who is revoked. `whom` got a certificate.

@@ -16,7 +16,7 @@ use super::certificates::certificates_in;
 use super::holder::HolderOptions;
 use super::node_lists::NodeOptions;
 use super::request::{COMPARED_DIGITS, fingerprint};
-use super::revoked::{Revoked, Standing};
+use super::revoked::{CertificateStatus, KnownRevocations};
 use crate::connection::session::Session;
 use crate::input::when;
 
@@ -107,14 +107,16 @@ async fn ensure_key_is_free(
     let is_known = known.iter().any(|(_, known)| known.public_key == public_key);
     let risk = is_known.then_some("this key may have been revoked since");
     let of_node = options.node.read(session, &options.holder.folder, risk).await?.lists.unwrap_or_default();
-    let revoked = Revoked::read(&folder, options.holder.folder.member, &of_node)?;
+    let revoked = KnownRevocations::read(&folder, options.holder.folder.member, &of_node)?;
     if let Some(warning) = revoked.warning(&options.holder.name) {
         session.output.note(&warning);
     }
     let standing = revoked.of_key(public_key);
     let problem = match other {
-        _ if standing == Standing::Revoked => "is that of a revoked certificate".to_owned(),
-        _ if standing == Standing::Unknown => "may be that of a revoked certificate which this folder lacks".to_owned(),
+        _ if standing == CertificateStatus::Revoked => "is that of a revoked certificate".to_owned(),
+        _ if standing == CertificateStatus::Unknown => {
+            "may be that of a revoked certificate which this folder lacks".to_owned()
+        }
         Some((_, other)) => format!("already belongs to {}", other.id),
         None => return Ok(()),
     };

@@ -9,7 +9,7 @@ use comity_identity::{Authority, Credentials, DnsCredentials, passphrase};
 use serde_json::Value;
 use tempfile::TempDir;
 
-use super::{Revoked, Standing};
+use super::{CertificateStatus, KnownRevocations};
 use crate::node::demonstration::no_demonstration;
 use crate::{Exit, Output};
 
@@ -196,11 +196,12 @@ async fn a_new_folder_cannot_tell_who_is_revoked() {
     let lists = [RevocationList::with_own_root(&fs::read(file).unwrap(), member).unwrap()];
 
     let new = Safe::new().await;
-    let standing = |lists| Revoked::read(&new.at("fr"), member, lists).unwrap().of_person(Role::Auditor, "audit-1");
-    assert_eq!(standing(&[]), Standing::NotRevoked);
-    assert_eq!(standing(&lists), Standing::Unknown);
+    let standing =
+        |lists| KnownRevocations::read(&new.at("fr"), member, lists).unwrap().of_person(Role::Auditor, "audit-1");
+    assert_eq!(standing(&[]), CertificateStatus::NotRevoked);
+    assert_eq!(standing(&lists), CertificateStatus::Unknown);
     new.ok("issue --member FR --keys @ --role auditor --name audit-1").await;
-    assert_eq!(standing(&lists), Standing::NotRevoked);
+    assert_eq!(standing(&lists), CertificateStatus::NotRevoked);
 }
 
 #[tokio::test]

@@ -21,7 +21,7 @@ const AHEAD: usize = 256;
 const DRAW_INTERVAL: Duration = Duration::from_millis(100);
 
 /// A list that is being read.
-pub(super) struct Reading {
+pub(super) struct ListReader {
     designations: mpsc::Receiver<Designation>,
     reader: JoinHandle<Result<Tally, ImportError>>,
     bar: ProgressBar,
@@ -31,7 +31,7 @@ pub(super) struct Reading {
     stores_nothing: String,
 }
 
-impl Reading {
+impl ListReader {
     pub(super) fn begin(session: &Session<'_>, hints: Hints, format: Format, list: Slug, files: Vec<PathBuf>) -> Self {
         let (sender, designations) = mpsc::channel(AHEAD);
         let named: Vec<String> = files.iter().map(|file| in_shell(&file.to_string_lossy())).collect();

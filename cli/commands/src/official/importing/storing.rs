@@ -18,7 +18,7 @@ use comity_offline::page::{Page, clean};
 use jiff::civil::Date;
 use serde::Serialize;
 
-use super::reading::Reading;
+use super::reading::ListReader;
 use super::show;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
@@ -110,7 +110,7 @@ pub(super) async fn store_quietly(
     session: &mut Session<'_>,
 ) -> Result<Imported, Failure> {
     let (what, hints) = options.settings(format)?;
-    let reading = Reading::begin(session, hints, format, what.list.clone(), options.files);
+    let reading = ListReader::begin(session, hints, format, what.list.clone(), options.files);
     let (tally, _, imported) = store(session, reading, &what).await?;
     report_skipped(session, &tally);
     Ok(imported)
@@ -124,7 +124,7 @@ pub(super) async fn run(format: Format, options: ListOptions, session: &mut Sess
         let marking = options.marking.marking(session).await?;
         return show::read(session, &found, marking, options.draft).await;
     }
-    let reading = Reading::begin(session, hints, format, what.list.clone(), options.files);
+    let reading = ListReader::begin(session, hints, format, what.list.clone(), options.files);
     if options.dry_run {
         let (tally, kept) = count(reading.storing_nothing(" --dry-run".to_owned()), &what).await?;
         return report(session, &what, tally, kept, None);
@@ -164,8 +164,8 @@ async fn find(
     const SHORT_MIN: usize = 4;
     let name = list.clone();
     let id = comity_import::record_id(list.as_str(), typed);
-    let mut reading =
-        Reading::begin(session, hints, format, list, files).storing_nothing(format!(" --record {}", in_shell(typed)));
+    let mut reading = ListReader::begin(session, hints, format, list, files)
+        .storing_nothing(format!(" --record {}", in_shell(typed)));
     let (files, mut prefix_match, mut ids) = (reading.files(), None, Vec::new());
     while let Some(designation) = reading.next().await {
         let found = &designation.record.id;
@@ -197,7 +197,7 @@ async fn find(
     Err(Failure::new(Exit::NotFound, message).next(format!("comity import {format} {files} --dry-run")))
 }
 
-async fn count(mut reading: Reading, what: &ImportSettings) -> Result<(Tally, u64), Failure> {
+async fn count(mut reading: ListReader, what: &ImportSettings) -> Result<(Tally, u64), Failure> {
     let mut kept = 0;
     while let Some(designation) = reading.next().await {
         kept += u64::from(what.is_wanted(&designation));
@@ -209,7 +209,7 @@ async fn count(mut reading: Reading, what: &ImportSettings) -> Result<(Tally, u6
 /// was read.
 async fn store(
     session: &Session<'_>,
-    mut reading: Reading,
+    mut reading: ListReader,
     what: &ImportSettings,
 ) -> Result<(Tally, u64, Imported), Failure> {
     let node = session.node_for_long().await?;

@@ -6,12 +6,12 @@ fn read_from<T: DeserializeOwned>(file: &str, input: impl Read) -> Result<T, Dra
     DraftText::read_from(file, input)?.parse()
 }
 
-fn read(kind: RecordKind, source: &str) -> Result<Versioned<Document, VersionId>, DraftFileError> {
+fn read(kind: RecordKind, source: &str) -> Result<VersionedDocument<Document, VersionId>, DraftFileError> {
     DraftText::read(source)?.document(kind)
 }
 
 fn from(text: &str) -> Result<Proposal, DraftFileError> {
-    let Versioned::<_, VersionId> { document: proposal, .. } = read_from("draft.yaml", text.as_bytes())?;
+    let VersionedDocument::<_, VersionId> { document: proposal, .. } = read_from("draft.yaml", text.as_bytes())?;
     check(&proposal).map_err(|violations| DraftFileError::Invalid { file: "draft.yaml".to_owned(), violations })?;
     Ok(proposal)
 }
@@ -225,9 +225,9 @@ fn a_document_is_read_back_with_its_version_or_without_one() {
     // YAML would take the first for a number.
     for version in [Some("1234567890123456789012345678e901"), Some("795ca1564a755832443eab8a1d821a8b"), None] {
         let version: Option<VersionId> = version.map(|text| text.parse().unwrap());
-        let written = Versioned { version, document: document.clone() };
+        let written = VersionedDocument { version, document: document.clone() };
         for text in [comity_offline::output::yaml(&written).unwrap().into_bytes(), canonical::to_vec(&written)] {
-            assert_eq!(read_from::<Versioned<Proposal, VersionId>>("f", text.as_slice()).unwrap(), written);
+            assert_eq!(read_from::<VersionedDocument<Proposal, VersionId>>("f", text.as_slice()).unwrap(), written);
         }
     }
     let said = refused(&format!("{}version: 3\n", draft(NAMED)));
@@ -237,7 +237,7 @@ fn a_document_is_read_back_with_its_version_or_without_one() {
 #[test]
 fn the_line_with_the_version_is_found_after_text_was_added_below_it() {
     let edited = with_version_line("// version 9\na", "//", 4) + "b\n";
-    let expected = Versioned { version: Some(4), document: "// version 9\na\nb\n".to_owned() };
+    let expected = VersionedDocument { version: Some(4), document: "// version 9\na\nb\n".to_owned() };
     assert_eq!(without_version_line(&edited, "//"), expected);
-    assert_eq!(without_version_line("a", "//"), Versioned { version: None, document: "a".to_owned() });
+    assert_eq!(without_version_line("a", "//"), VersionedDocument { version: None, document: "a".to_owned() });
 }

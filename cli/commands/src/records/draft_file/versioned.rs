@@ -14,7 +14,7 @@ const COMMENT: &str = "comity: replaces version ";
 
 /// A document with one more field.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-pub struct Versioned<T, V> {
+pub struct VersionedDocument<T, V> {
     /// `None` if the file names none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub version: Option<V>,
@@ -29,7 +29,7 @@ pub(crate) fn with_version_line(text: &str, mark: &str, version: impl fmt::Displ
 }
 
 /// Takes out what [`with_version_line`] added, wherever it stands now.
-pub(crate) fn without_version_line(text: &str, mark: &str) -> Versioned<String, u64> {
+pub(crate) fn without_version_line(text: &str, mark: &str) -> VersionedDocument<String, u64> {
     let (mut version, mut document) = (None, String::with_capacity(text.len()));
     for line in text.split_inclusive('\n') {
         let comment = line.trim().strip_prefix(mark).map(str::trim_start);
@@ -38,11 +38,11 @@ pub(crate) fn without_version_line(text: &str, mark: &str) -> Versioned<String, 
             None => document.push_str(line),
         }
     }
-    Versioned { version, document }
+    VersionedDocument { version, document }
 }
 
 // `#[serde(flatten)]` would accept unknown fields, and lose the lines and paths in errors.
-impl<'de, T: Deserialize<'de>, V: Deserialize<'de>> Deserialize<'de> for Versioned<T, V> {
+impl<'de, T: Deserialize<'de>, V: Deserialize<'de>> Deserialize<'de> for VersionedDocument<T, V> {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         deserializer.deserialize_struct("Versioned", &[], Whole(PhantomData))
     }
@@ -51,7 +51,7 @@ impl<'de, T: Deserialize<'de>, V: Deserialize<'de>> Deserialize<'de> for Version
 struct Whole<T, V>(PhantomData<(T, V)>);
 
 impl<'de, T: Deserialize<'de>, V: Deserialize<'de>> Visitor<'de> for Whole<T, V> {
-    type Value = Versioned<T, V>;
+    type Value = VersionedDocument<T, V>;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("fields with values")
@@ -60,7 +60,7 @@ impl<'de, T: Deserialize<'de>, V: Deserialize<'de>> Visitor<'de> for Whole<T, V>
     fn visit_map<A: MapAccess<'de>>(self, fields: A) -> Result<Self::Value, A::Error> {
         let mut version = None;
         let document = T::deserialize(MapAccessDeserializer::new(OtherFields { fields, version: &mut version }))?;
-        Ok(Versioned { version, document })
+        Ok(VersionedDocument { version, document })
     }
 }
 

@@ -13,15 +13,16 @@ const START: &str = "D-";
 const DIGEST_CHARS: usize = 8;
 
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Digests<'a> {
+pub(super) struct CellDigests<'a> {
     id: RecordId,
     version: VersionId,
     cell: &'a str,
 }
 
-impl<'a> Digests<'a> {
+impl<'a> CellDigests<'a> {
     pub(super) fn cell(draft: &Draft) -> String {
-        let (fields, new) = (Fields::of(&draft.proposal), Digests { id: draft.id, version: draft.version, cell: "" });
+        let (fields, new) =
+            (Fields::of(&draft.proposal), CellDigests { id: draft.id, version: draft.version, cell: "" });
         let cells = COLUMNS.iter().map(|column| (column.name, fields.cell(column)));
         // The last one shows that the cell is whole, and in its own row.
         let cells = cells.chain([(MARKING, draft.proposal.marking.to_string()), (ID, String::new())]);

@@ -12,7 +12,7 @@ use comity_offline::failure::Failure;
 
 use super::cell::unguarded;
 use super::columns::{COLUMNS, Column, DIGESTS, EXPORT, ID, MARKING, MARKING_HEADING, Shape, VERSION, name_of};
-use super::digests::Digests;
+use super::digests::CellDigests;
 use super::fields::Fields;
 use super::moved::refuse_moved;
 use super::report::{Row, RowResult};
@@ -118,7 +118,7 @@ impl EditedFile {
     fn compare_row(&self, row: &GridRow, draft: &Draft) -> Row {
         let version = unguarded(self.cell(row, VERSION).unwrap_or_default()).parse::<VersionId>().ok();
         let earlier = version.filter(|version| *version != draft.version);
-        let digests = earlier.and_then(|version| Digests::read(draft.id, version, self.cell(row, DIGESTS)?));
+        let digests = earlier.and_then(|version| CellDigests::read(draft.id, version, self.cell(row, DIGESTS)?));
         // The fields that have changed since the export, and those of them whose cells have not.
         let fields = Fields::of(&draft.proposal);
         let texts =

@@ -15,7 +15,7 @@ use serde::Serialize;
 
 use super::cell::{TOO_LONG, guarded};
 use super::columns::{COLUMNS, DIGESTS, EXPORT, ID, MARKING_HEADING, VERSION};
-use super::digests::Digests;
+use super::digests::CellDigests;
 use super::fields::Fields;
 use super::selection::{self, Selection, Whose, refused};
 use crate::connection::session::Session;
@@ -108,7 +108,7 @@ pub(super) fn bytes(drafts: &[Draft], name: &str, format: FileFormat) -> Result<
         let first = [draft.id.to_string(), draft.proposal.marking.to_string()].into_iter();
         first
             .chain(COLUMNS.iter().map(|column| fields.cell(column)))
-            .chain([name.to_owned(), draft.version.to_string(), Digests::cell(draft)])
+            .chain([name.to_owned(), draft.version.to_string(), CellDigests::cell(draft)])
             .collect()
     };
     let rows: Vec<Vec<String>> = drafts.iter().map(row).collect();

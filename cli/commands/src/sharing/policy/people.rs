@@ -19,13 +19,13 @@ use crate::connection::session::Session;
 use crate::input::when;
 use crate::records;
 use crate::records::draft_file;
-use crate::records::draft_file::Versioned;
+use crate::records::draft_file::VersionedDocument;
 
 /// An example of clearances.
 pub(super) const EXAMPLE: &str = include_str!("people.yaml");
 
 pub(super) async fn apply(session: &mut Session<'_>, file: &str) -> Result<(), Failure> {
-    let Versioned::<People, u64> { version, document: people } =
+    let VersionedDocument::<People, u64> { version, document: people } =
         draft_file::read_as(file).map_err(|e| Failure::error(e).next("comity policy people --example"))?;
     let node = session.node().await?;
     let approval = Policy::apply_people(&node, &people, version).await.map_err(|error| {
@@ -52,7 +52,7 @@ pub(super) async fn show(session: &mut Session<'_>, as_document: bool) -> Result
         .people()
         .map_err(|violations| Failure::error("the node's clearances cannot be read").fields(&violations))?;
     if as_document {
-        return records::print_draft(session, &Versioned { version: Some(found.version), document: people });
+        return records::print_draft(session, &VersionedDocument { version: Some(found.version), document: people });
     }
     let view = PeopleView {
         version: found.version,

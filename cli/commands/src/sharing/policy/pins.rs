@@ -13,7 +13,7 @@ use crate::connection::session::Session;
 use crate::input::when;
 use crate::records;
 use crate::records::draft_file;
-use crate::records::draft_file::Versioned;
+use crate::records::draft_file::VersionedDocument;
 
 const EXAMPLE: &str = "\
 # With `enforced: true`, the node admits only these keys. Yours and your approver's must be among them.
@@ -51,7 +51,7 @@ pub(super) async fn run(options: PinsOptions, session: &mut Session<'_>) -> Resu
     }
     let asked = CallContext::about("pinned keys", "comity policy pins --document");
     if let Some(file) = options.apply {
-        let Versioned::<Pins, u64> { version, document: pins } =
+        let VersionedDocument::<Pins, u64> { version, document: pins } =
             draft_file::read_as(&file).map_err(|e| Failure::error(e).next("comity policy pins --example"))?;
         let node = session.node().await?;
         let approval = PinnedKeys::apply(&node, &pins, version).await.map_err(|error| asked.refused(error))?;
@@ -65,7 +65,10 @@ pub(super) async fn run(options: PinsOptions, session: &mut Session<'_>) -> Resu
     let node = session.node().await?;
     let mut found = PinnedKeys::get(&node).await.map_err(|error| asked.refused(error))?;
     if options.document {
-        return records::print_draft(session, &Versioned { version: Some(found.version), document: found.pins });
+        return records::print_draft(
+            session,
+            &VersionedDocument { version: Some(found.version), document: found.pins },
+        );
     }
     if options.confirm && found.unconfirmed_time.take().is_some() {
         PinnedKeys::confirm(&node, found.version).await.map_err(|error| asked.refused(error))?;

@@ -14,7 +14,7 @@ use super::file::{COMMENT, read_policy};
 use crate::approvals::approve;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
-use crate::records::draft_file::{Versioned, name_of, without_version_line};
+use crate::records::draft_file::{VersionedDocument, name_of, without_version_line};
 use crate::sharing::{party_groups, policy_preview};
 
 /// The partner, if only one code is named.
@@ -43,7 +43,7 @@ pub(super) async fn simulate(session: &mut Session<'_>, parties: Vec<PartyOrGrou
 }
 
 pub(super) async fn apply(session: &mut Session<'_>, parties: Vec<PartyOrGroup>, file: &str) -> Result<(), Failure> {
-    let Versioned { version, document: text } = without_version_line(&read_policy(file)?, COMMENT);
+    let VersionedDocument { version, document: text } = without_version_line(&read_policy(file)?, COMMENT);
     if let Some(version) = version {
         let message = format!(
             "{}: replaces version {version} of one partner's policy, but each partner has its own versions",

@@ -14,7 +14,9 @@ use comity_system::now;
 use super::files::Folders;
 use super::options::JoinOptions;
 use crate::connection::session::Session;
-use crate::members::pki::{self, NodeAccess, Revoked, Standing, address_for_people, browser, console_authority};
+use crate::members::pki::{
+    self, CertificateStatus, KnownRevocations, NodeAccess, address_for_people, browser, console_authority,
+};
 
 /// The administrator among the first people.
 pub(super) const ADMIN_NAME: &str = "ops-1";
@@ -29,7 +31,7 @@ const FIRST_PEOPLE: [(Role, &str); 5] = [
 
 /// A certificate that a new node or one of its people needs.
 #[derive(Clone, Copy)]
-enum Needed<'a> {
+enum NeededCertificate<'a> {
     Node(&'a str),
     Console(&'a DnsName),
     Person(Role, &'a str),
@@ -44,11 +46,11 @@ pub(super) fn issue(
     row: &RosterMember,
     node_name: &str,
 ) -> Result<Vec<String>, Failure> {
-    let mut missing = vec![Needed::Node(node_name)];
-    missing.extend(options.console.iter().map(|address| Needed::Console(&address.host)));
+    let mut missing = vec![NeededCertificate::Node(node_name)];
+    missing.extend(options.console.iter().map(|address| NeededCertificate::Console(&address.host)));
     for (role, name) in first_people(folders) {
-        missing.push(Needed::Person(role, name));
-        missing.extend(options.console.is_some().then_some(Needed::Browser(role, name)));
+        missing.push(NeededCertificate::Person(role, name));
+        missing.extend(options.console.is_some().then_some(NeededCertificate::Browser(role, name)));
     }
     let mut roots = row.roots_pem.clone();
     roots.extend(console_authority::certificate(&folders.keys));
@@ -70,7 +72,7 @@ pub(super) fn issue(
 /// A ministry that was set up without a policy officer and an auditor has named its own since, and a recovery adds
 /// nobody to them.
 fn first_people(folders: &Folders) -> Vec<(Role, &'static str)> {
-    let is_known = |role, name| Needed::Person(role, name).path(folders).exists();
+    let is_known = |role, name| NeededCertificate::Person(role, name).path(folders).exists();
     let is_new = !is_known(Role::Admin, ADMIN_NAME);
     let mut people = FIRST_PEOPLE.to_vec();
     people.retain(|&(role, name)| is_new || is_known(role, name) || !matches!(role, Role::Policy | Role::Auditor));
@@ -82,23 +84,29 @@ fn leave_out_revoked(
     session: &mut Session<'_>,
     folders: &Folders,
     row: &RosterMember,
-    missing: &mut Vec<Needed<'_>>,
+    missing: &mut Vec<NeededCertificate<'_>>,
 ) -> Result<(), Failure> {
     let data_dir = folders.node.join("data");
     let of_node =
         folder::of_member(&data_dir, row.member).map_err(|e| Failure::error(format!("{}: {e}", data_dir.display())))?;
-    let revoked = Revoked::read(&folders.keys, row.member, &of_node)?;
+    let revoked = KnownRevocations::read(&folders.keys, row.member, &of_node)?;
     let was_set_up = folders.keys.join(OPERATOR_ENDPOINT_FILE).exists();
     let keys = folders.keys.parent().unwrap_or(&folders.keys).display();
     let mut warnings = Vec::new();
     missing.retain(|needed| {
-        let (Needed::Person(role, name) | Needed::Browser(role, name)) = needed else { return true };
+        let (NeededCertificate::Person(role, name) | NeededCertificate::Browser(role, name)) = needed else {
+            return true;
+        };
         let why = match revoked.of_person(*role, name) {
             // The lists of a former authority may be gone by now.
-            Standing::NotRevoked if was_set_up && !revoked.knows(*role, name) => "is unknown to this keys folder",
-            Standing::NotRevoked => return true,
-            Standing::Unknown => "may be revoked, because certificates are revoked that this keys folder lacks",
-            Standing::Revoked => "is revoked",
+            CertificateStatus::NotRevoked if was_set_up && !revoked.knows(*role, name) => {
+                "is unknown to this keys folder"
+            }
+            CertificateStatus::NotRevoked => return true,
+            CertificateStatus::Unknown => {
+                "may be revoked, because certificates are revoked that this keys folder lacks"
+            }
+            CertificateStatus::Revoked => "is revoked",
         };
         warnings.push(format!(
             "warning: {role} {name} {why}, and gets no certificate. For whoever has that role now:  comity pki issue \
@@ -123,7 +131,7 @@ fn is_usable(path: &Path, roots: &[String]) -> bool {
 
 /// The lifetime that the ministry chose at its first setup, if the authority lasts that long.
 fn former_lifetime(folders: &Folders, authority: &Authority) -> Option<Duration> {
-    let lifetime = read(&Needed::Person(Role::Admin, ADMIN_NAME).path(folders))?.lifetime();
+    let lifetime = read(&NeededCertificate::Person(Role::Admin, ADMIN_NAME).path(folders))?.lifetime();
     (lifetime != default_validity(Role::Admin) && lasts(authority, lifetime)).then_some(lifetime)
 }
 
@@ -132,7 +140,7 @@ fn lasts(authority: &Authority, lifetime: Duration) -> bool {
     u64::try_from(left_s).is_ok_and(|left_s| (lifetime + days(1)).as_secs() < left_s)
 }
 
-impl Needed<'_> {
+impl NeededCertificate<'_> {
     /// The file that shows that it was issued.
     fn path(self, folders: &Folders) -> PathBuf {
         match self {
@@ -187,7 +195,7 @@ pub(super) fn contexts(
     access.save(&folders.keys)?;
     for (role, name) in first_people(folders) {
         let folder = folders.of_person(name);
-        let was_handed_over = !folder.exists() && Needed::Person(role, name).path(folders).exists();
+        let was_handed_over = !folder.exists() && NeededCertificate::Person(role, name).path(folders).exists();
         // A person without a certificate was revoked, unless the ministry's PKI has yet to issue it.
         if was_handed_over || (!folder.exists() && !pki::has_own_pki(&folders.keys)) {
             continue;

@@ -16,7 +16,7 @@ use super::options::JoinOptions;
 use crate::connection::session::Session;
 use crate::members::member::keys_folder;
 use crate::members::member::submit::COMMAND_FILE;
-use crate::members::pki::{self, Founding, MEMBER_FILE};
+use crate::members::pki::{self, AuthorityParameters, MEMBER_FILE};
 
 /// Reads the row in the folder of keys, or makes it and the keys. It is changed only if it fits the roster.
 pub(super) fn invited(
@@ -106,7 +106,7 @@ fn create(session: &mut Session<'_>, options: &JoinOptions, folder: &Path) -> Re
         return Err(Failure::error(message)
             .next(format!("comity member join ... --keys ANOTHER, or comity pki init --member {member}")));
     }
-    let founding = Founding {
+    let founding = AuthorityParameters {
         member,
         trust_domain: options.trust_domain.clone().map_or_else(|| pki::default_trust_domain(member), Ok)?,
         endpoint: options.endpoint.clone().ok_or_else(no_endpoint)?,

@@ -22,7 +22,7 @@ use crate::members::pki::DECISION_KEY_FILE;
 use crate::members::pki::MEMBER_FILE;
 
 #[derive(Debug, Clone, Serialize)]
-pub(super) struct Signed {
+pub(super) struct SignedReplacementView {
     member: String,
     folder: String,
     file: String,
@@ -38,7 +38,7 @@ pub(super) struct Signed {
 
 const NEW: &str = "new";
 
-impl Signed {
+impl SignedReplacementView {
     pub(super) fn read(invitation: &Invitation, folder: &Path) -> Result<Self, Failure> {
         let file = folder.join(COMMAND_FILE);
         let invalid =

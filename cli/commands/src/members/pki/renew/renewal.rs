@@ -11,7 +11,7 @@ use serde::Serialize;
 
 use super::place::Place;
 use crate::members::pki::certificates::record_issued;
-use crate::members::pki::revoked::{Revoked, Standing};
+use crate::members::pki::revoked::{CertificateStatus, KnownRevocations};
 
 /// What decides the status of a certificate.
 pub(super) struct Rules {
@@ -19,7 +19,7 @@ pub(super) struct Rules {
     /// The certificate of the console's authority, if the folder has one.
     pub(super) console_root_pem: Option<String>,
     pub(super) former_roots: Vec<String>,
-    pub(super) revoked: Revoked,
+    pub(super) revoked: KnownRevocations,
     pub(super) all: bool,
     pub(super) now: Timestamp,
 }
@@ -33,7 +33,7 @@ pub(super) enum Status {
     NotDue,
     /// The members may not have accepted the new authority yet.
     FormerAuthority,
-    /// See [`Standing::Unknown`].
+    /// See [`CertificateStatus::Unknown`].
     MaybeRevoked,
     Revoked,
     OtherAuthority,
@@ -48,12 +48,12 @@ impl Rules {
         let is_of_console = self.is_of_console(certificate);
         let is_own = is_of_console || certificate.is_issued_by(&self.root_pem);
         // The console's authority has no revocation list, because browsers would not fetch it.
-        let standing = if is_of_console { Standing::NotRevoked } else { self.revoked.standing(certificate) };
+        let standing = if is_of_console { CertificateStatus::NotRevoked } else { self.revoked.standing(certificate) };
         if !is_own && !self.former_roots.iter().any(|root| certificate.is_issued_by(root)) {
             Status::OtherAuthority
-        } else if standing == Standing::Revoked {
+        } else if standing == CertificateStatus::Revoked {
             Status::Revoked
-        } else if standing == Standing::Unknown {
+        } else if standing == CertificateStatus::Unknown {
             Status::MaybeRevoked
         } else if self.all {
             Status::Due

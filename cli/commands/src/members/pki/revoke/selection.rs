@@ -33,14 +33,14 @@ pub(crate) struct SelectionOptions {
 }
 
 #[derive(Debug, Clone, Serialize)]
-pub(super) struct Selected {
+pub(super) struct SelectedCertificate {
     /// `None` if only its serial number is known.
     id: Option<SpiffeId>,
     #[serde(serialize_with = "as_text")]
     pub(super) serial: Serial,
 }
 
-impl fmt::Display for Selected {
+impl fmt::Display for SelectedCertificate {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.id {
             Some(id) => write!(f, "{} {}, serial {}", id.role(), id.name(), self.serial),
@@ -75,7 +75,7 @@ impl SelectionOptions {
         &self,
         folder: &FolderOptions,
         now: Timestamp,
-    ) -> Result<Vec<(PathBuf, Vec<Selected>)>, Failure> {
+    ) -> Result<Vec<(PathBuf, Vec<SelectedCertificate>)>, Failure> {
         let path = folder.path();
         let authorities = authorities(&path)?;
         let issuer_of =
@@ -122,11 +122,13 @@ impl SelectionOptions {
         let mut all = Vec::new();
         for (index, (authority, _)) in authorities.iter().enumerate() {
             let issued = chosen.iter().filter(|certificate| issuer_of(certificate) == Some(index));
-            let issued =
-                issued.map(|issued| Selected { id: Some(issued.id.clone()), serial: Serial::new(&issued.serial) });
-            let bare =
-                unknown.iter().filter(|_| index == 0).map(|serial| Selected { id: None, serial: (*serial).clone() });
-            let mut selected: Vec<Selected> = issued.chain(bare).collect();
+            let issued = issued
+                .map(|issued| SelectedCertificate { id: Some(issued.id.clone()), serial: Serial::new(&issued.serial) });
+            let bare = unknown
+                .iter()
+                .filter(|_| index == 0)
+                .map(|serial| SelectedCertificate { id: None, serial: (*serial).clone() });
+            let mut selected: Vec<SelectedCertificate> = issued.chain(bare).collect();
             selected.sort_by(|one, other| one.serial.cmp(&other.serial));
             selected.dedup_by(|one, other| one.serial == other.serial);
             if !selected.is_empty() {
