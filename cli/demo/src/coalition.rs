@@ -16,7 +16,7 @@ pub(crate) use self::guide::Guide;
 use self::ministry::Ministry;
 use crate::federation::Federation;
 use crate::runner::{CommandRunner, StepError};
-use crate::steps::{Created, StepPrinter};
+use crate::steps::{DemoResults, StepPrinter};
 
 /// The display names of desk-1, desk-2, legal-1, audit-1 and ops-1 in France, Germany, Canada and Australia. All are invented.
 const NAMES: [[&str; 5]; 4] = [
@@ -34,7 +34,7 @@ const POLICY_EXPIRES_IN: Duration = Duration::from_secs(10 * 24 * 3600);
 /// A command failed.
 pub(crate) async fn fill(
     federation: &Federation,
-    story: &Created,
+    story: &DemoResults,
     printer: &mut StepPrinter<'_>,
 ) -> Result<(Tour, Guide), StepError> {
     let runner = CommandRunner::new(&federation.folder);

@@ -9,22 +9,22 @@ use crate::federation::{Federation, PEOPLE};
 
 /// A console that serves until it is dropped.
 #[derive(Debug)]
-pub struct Serving(JoinHandle<()>);
+pub struct RunningConsole(JoinHandle<()>);
 
-impl Drop for Serving {
+impl Drop for RunningConsole {
     fn drop(&mut self) {
         self.0.abort();
     }
 }
 
 /// Serves the console and prints its address. If that fails, the demonstration continues without it.
-pub(crate) async fn serve(federation: &Federation, tour: Option<Tour>, output: &mut Output) -> Option<Serving> {
+pub(crate) async fn serve(federation: &Federation, tour: Option<Tour>, output: &mut Output) -> Option<RunningConsole> {
     match Console::for_demonstration(people(federation)).await {
         Ok((console, link)) => {
             let or_tour = if tour.is_some() { "to take the tour, or " } else { "" };
             tour.into_iter().for_each(|tour| console.offer_tour(tour));
             output.note(&format!("\nOpen this in your browser {or_tour}to act as any of their people:\n\n    {link}"));
-            Some(Serving(tokio::spawn(async {
+            Some(RunningConsole(tokio::spawn(async {
                 // It ends when the demonstration does.
                 let _ = console.serve().await;
             })))

@@ -136,12 +136,12 @@ pub struct Federation {
     pub hosts: Vec<Host>,
     /// Those whose people are cleared to SECRET as soon as their node serves.
     pub to_clear: BTreeSet<MemberId>,
-    nodes: Vec<Option<Running>>,
+    nodes: Vec<Option<NodeProcess>>,
     programs: Vec<NodeProgram>,
 }
 
 #[derive(Debug)]
-struct Running {
+struct NodeProcess {
     child: Child,
 }
 
@@ -285,7 +285,7 @@ impl Federation {
             .stderr(errors)
             .spawn()
             .map_err(io_error(format!("start the node of {}", place.member)))?;
-        *node = Some(Running { child });
+        *node = Some(NodeProcess { child });
         Ok(())
     }
 
@@ -352,7 +352,7 @@ impl Federation {
 
     /// Asks all nodes to end, and waits for that.
     pub async fn shut_down(&mut self, deadline: Duration) {
-        let mut nodes: Vec<Running> = self.nodes.iter_mut().filter_map(Option::take).collect();
+        let mut nodes: Vec<NodeProcess> = self.nodes.iter_mut().filter_map(Option::take).collect();
         for node in &mut nodes {
             drop(node.child.stdin.take());
         }
@@ -370,7 +370,7 @@ impl Drop for Federation {
     }
 }
 
-async fn end(mut node: Running, deadline: Duration) {
+async fn end(mut node: NodeProcess, deadline: Duration) {
     drop(node.child.stdin.take());
     let begin = Instant::now();
     while begin.elapsed() < deadline {

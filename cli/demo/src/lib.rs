@@ -28,7 +28,7 @@ use comity_core::members::rule::Rules;
 use federation::{Federation, FederationError, NodeProgram, Plan};
 use net::{Net, cities};
 use site::Site;
-use steps::{Created, StepPrinter};
+use steps::{DemoResults, StepPrinter};
 
 /// How long to wait until the nodes serve.
 const START: Duration = Duration::from_secs(90);
@@ -150,7 +150,7 @@ async fn run_steps(
     federation: &mut Federation,
     options: &DemoOptions,
     output: &mut Output,
-) -> Result<(Created, Option<Site>, Option<(Tour, Guide)>), Failure> {
+) -> Result<(DemoResults, Option<Site>, Option<(Tour, Guide)>), Failure> {
     let begin = Instant::now();
     federation.start(START).await.map_err(Failure::error)?;
     output.note(&format!(
@@ -173,7 +173,7 @@ async fn run_steps(
 }
 
 /// Prints what to try while the nodes run.
-fn print_next_commands(federation: &Federation, created: &Created, output: &mut Output) {
+fn print_next_commands(federation: &Federation, created: &DemoResults, output: &mut Output) {
     let context = |member: &str, role, name| federation.host(member).map(|s| s.context(role, name)).unwrap_or_default();
     let lines = [
         (context("DE", Role::Operator, "desk-1"), format!("proposal show {}", created.proposal)),

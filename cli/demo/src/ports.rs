@@ -20,7 +20,7 @@ const KEPT: [u16; 4] = [21_150, 21_250, 25_950, 29_750];
 /// # Errors
 /// There are not enough.
 pub fn free_ports(count: usize) -> io::Result<Vec<u16>> {
-    static OWN: Mutex<Reserved> = Mutex::new(Reserved { blocks: Vec::new(), unused: 0..0 });
+    static OWN: Mutex<ReservedPorts> = Mutex::new(ReservedPorts { blocks: Vec::new(), unused: 0..0 });
     let mut own = OWN.lock().unwrap_or_else(PoisonError::into_inner);
     (0..count).map(|_| own.take()).collect()
 }
@@ -36,12 +36,12 @@ pub fn reserve_again(ports: impl IntoIterator<Item = u16>) -> io::Result<Vec<Tcp
 
 /// A process reserves a block of ports by listening on the first one until it ends.
 #[derive(Default)]
-struct Reserved {
+struct ReservedPorts {
     blocks: Vec<TcpListener>,
     unused: Range<u16>,
 }
 
-impl Reserved {
+impl ReservedPorts {
     fn take(&mut self) -> io::Result<u16> {
         loop {
             if let Some(port) = self.unused.find(|port| probe(*port).is_ok()) {
@@ -79,7 +79,7 @@ mod tests {
 
     #[test]
     fn processes_get_different_ports_although_nobody_listens_on_them() {
-        let mut processes: [Reserved; 30] = Default::default();
+        let mut processes: [ReservedPorts; 30] = Default::default();
         let ports = processes.iter_mut().flat_map(|process| (0..60).map(|_| process.take().unwrap()));
         assert_eq!(ports.collect::<BTreeSet<_>>().len(), 30 * 60);
     }

@@ -23,7 +23,7 @@ const INVOLVEMENT: &[&str] = &["acquires", "transfers"];
 
 /// What the demonstration has made, for the commands that the user can try next.
 #[derive(Debug, Clone)]
-pub struct Created {
+pub struct DemoResults {
     pub proposal: String,
     pub ballot: String,
     pub entry: String,
@@ -76,7 +76,7 @@ fn file_error(path: &Path) -> impl FnOnce(std::io::Error) -> StepError {
 ///
 /// # Errors
 /// A step failed.
-pub async fn run(federation: &mut Federation, printer: &mut StepPrinter<'_>) -> Result<Created, StepError> {
+pub async fn run(federation: &mut Federation, printer: &mut StepPrinter<'_>) -> Result<DemoResults, StepError> {
     let runner = CommandRunner::new(&federation.folder);
     let people = |member: &str, role: Role, name: &str| -> Result<String, StepError> {
         Ok(host(federation, member)?.context(role, name))
@@ -212,7 +212,7 @@ pub async fn run(federation: &mut Federation, printer: &mut StepPrinter<'_>) -> 
 
     printer.step("Canada's own administrator edits the log, to hide who asked");
     tamper(federation, &runner, printer).await?;
-    Ok(Created { proposal, ballot, entry, export })
+    Ok(DemoResults { proposal, ballot, entry, export })
 }
 
 fn text(value: &Value, pointer: &'static str) -> Result<String, StepError> {

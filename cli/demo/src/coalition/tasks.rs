@@ -10,7 +10,7 @@ use super::entries::{Entry, NAMESAKE, id_of};
 use super::ministry::Ministry;
 use super::subjects::{self, ATTACKS};
 use crate::runner::{StepError, rows};
-use crate::steps::{Created, SAMPLE_LIST};
+use crate::steps::{DemoResults, SAMPLE_LIST};
 
 const SCOPE: &str = "[[include]]\nprogramme = { authority = \"*\", code = \"NPWMD\" }\n\
                      because = \"the invented list's programme against proliferation\"\n";
@@ -19,7 +19,7 @@ const DRAFT: [&str; 2] = ["proposal", "draft"];
 /// Returns France's draft for the tour.
 pub(super) async fn leave(
     all: &[Ministry<'_>; 4],
-    story: &Created,
+    story: &DemoResults,
     entries: &[Entry],
     folder: &Path,
 ) -> Result<String, StepError> {
