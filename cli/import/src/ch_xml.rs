@@ -16,7 +16,7 @@ use jiff::civil::Date;
 use self::tables::Tables;
 use crate::element::Element;
 use crate::error::ImportError;
-use crate::sink::{Sink, Unread};
+use crate::sink::{Sink, UnreadValues};
 use crate::source::{Source, Spec};
 use crate::tidy::push_within;
 use crate::un_reference;
@@ -67,7 +67,7 @@ fn designation(
     record: &Element,
     id: &str,
     published: PartialDate,
-    unread: &mut Unread,
+    unread: &mut UnreadValues,
 ) -> Designation {
     let named = |name| record.child(name);
     let (kind, body) = match (named("individual"), named("entity"), named("object")) {

@@ -12,7 +12,7 @@ use comity_core::values::edtf::PartialDate;
 
 use crate::element::{Element, stated};
 use crate::error::ImportError;
-use crate::sink::{Sink, Unread};
+use crate::sink::{Sink, UnreadValues};
 use crate::source::{Source, Spec};
 use crate::xml::Document;
 use crate::{languages, script, un_reference};
@@ -59,7 +59,7 @@ fn day(text: &str) -> Option<PartialDate> {
     text.get(..10).unwrap_or(text).parse().ok()
 }
 
-fn designation(source: &Source<'_>, record: &Element, id: &str, unread: &mut Unread) -> Designation {
+fn designation(source: &Source<'_>, record: &Element, id: &str, unread: &mut UnreadValues) -> Designation {
     record.skip_attributes(&["logicalId"]);
     let mut subject = Subject::new(kind(record, unread));
     subject.source_records.push(source.record(id));
@@ -86,7 +86,7 @@ fn designation(source: &Source<'_>, record: &Element, id: &str, unread: &mut Unr
 }
 
 /// The schema fixes the values of `classificationCode`, and not those of `code`.
-fn kind(record: &Element, unread: &mut Unread) -> SubjectKind {
+fn kind(record: &Element, unread: &mut UnreadValues) -> SubjectKind {
     let stated = |name| record.child("subjectType")?.attribute(name);
     let class = stated("classificationCode");
     match stated("code") {
@@ -100,7 +100,7 @@ fn kind(record: &Element, unread: &mut Unread) -> SubjectKind {
 }
 
 /// The day in an attribute. One that cannot be read goes into the notes.
-fn day_in(element: &Element, name: &str, unread: &mut Unread) -> Option<PartialDate> {
+fn day_in(element: &Element, name: &str, unread: &mut UnreadValues) -> Option<PartialDate> {
     let text = element.attribute(name)?;
     let read = day(text);
     unread.extend(read.is_none().then(|| (format!("@{name}"), text.to_owned())));

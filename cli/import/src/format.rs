@@ -14,7 +14,7 @@ use comity_system::fs;
 use crate::error::ImportError;
 use crate::hints::Hints;
 use crate::input::{Input, Progress};
-use crate::sink::{Sink, Stopped};
+use crate::sink::{ImportStopped, Sink};
 use crate::source::{Source, Spec};
 use crate::text::Encoding;
 use crate::workbook::{self, Sheet};
@@ -116,7 +116,7 @@ impl Format {
         let mut lists = Vec::new();
         let mut take = |record: Designation| {
             lists.push(ofac::list_of(&record.subject));
-            if lists.len() < SAMPLE_RECORDS { Ok(()) } else { Err(Stopped) }
+            if lists.len() < SAMPLE_RECORDS { Ok(()) } else { Err(ImportStopped) }
         };
         // The other formats are read as neither list, so that no reader refuses the file.
         let list = if self.0.name == ofac_csv::SPEC.name { wanted } else { "us-ofac" }.parse().ok()?;

@@ -21,7 +21,7 @@ use crate::error::ImportError;
 use crate::hints::Hints;
 use crate::input::{Input, Progress};
 use crate::text::whole_number;
-use crate::workbook::{self, TakenOut, Unread};
+use crate::workbook::{self, TakenOut, UnreadCause};
 
 /// The cells of one sheet, as they are shown. It also has those that are hidden or struck out.
 #[derive(Debug, Clone, Default)]
@@ -31,7 +31,7 @@ pub struct Grid {
     /// Empty for a column that has cells and no header.
     pub header: Vec<String>,
     /// The columns whose header is not read.
-    pub unread_headers: Vec<(usize, Unread)>,
+    pub unread_headers: Vec<(usize, UnreadCause)>,
     /// The rows below the header that are not blank, each as wide as the header.
     pub rows: Vec<GridRow>,
     /// The names of the sheets that have rows and were not read, for people: `2023 (hidden)`.

@@ -15,9 +15,9 @@ pub(crate) use self::archive::Archive;
 #[cfg(test)]
 pub(crate) use self::archive::pack;
 pub use self::counted::Progress;
-use self::counted::{CHUNK_BYTES, Counted, read_start};
+use self::counted::{CHUNK_BYTES, CountingFile, read_start};
 use crate::error::{EncodingProblem, ImportError};
-use crate::text::{Decoding, Encoding};
+use crate::text::{DecodingReader, Encoding};
 
 /// The first bytes of documents of old Office programs.
 pub(crate) const COMPOUND_FILE: &[u8] = b"\xD0\xCF\x11\xE0\xA1\xB1\x1A\xE1";
@@ -32,7 +32,7 @@ pub(crate) struct Input {
 }
 
 /// The contents of a file.
-struct Unpacked {
+struct UnpackedFile {
     bytes: Box<dyn BufRead>,
     was_packed: bool,
 }
@@ -52,7 +52,7 @@ pub fn ensure_text(path: &Path, named: Option<Encoding>) -> Result<(), ImportErr
     Ok(())
 }
 
-fn unpack(path: &Path, progress: &Progress) -> Result<Unpacked, ImportError> {
+fn unpack(path: &Path, progress: &Progress) -> Result<UnpackedFile, ImportError> {
     let failed = |source| ImportError::Read { file: path.to_owned(), source };
     let mut file = File::open(path).map_err(failed)?;
     if file.metadata().map_err(failed)?.is_dir() {
@@ -64,15 +64,15 @@ fn unpack(path: &Path, progress: &Progress) -> Result<Unpacked, ImportError> {
     if start == archive::START
         && let Some(only) = Archive::open(path, progress)?.only()?
     {
-        return Ok(Unpacked { bytes: only, was_packed: true });
+        return Ok(UnpackedFile { bytes: only, was_packed: true });
     }
-    let counted = Counted::new(file, progress);
+    let counted = CountingFile::new(file, progress);
     if !is_gzip(&start) {
-        return Ok(Unpacked { bytes: Box::new(BufReader::with_capacity(CHUNK_BYTES, counted)), was_packed: false });
+        return Ok(UnpackedFile { bytes: Box::new(BufReader::with_capacity(CHUNK_BYTES, counted)), was_packed: false });
     }
     size::check_gzip(path)?;
     let bytes = Box::new(BufReader::with_capacity(CHUNK_BYTES, flate2::read::MultiGzDecoder::new(counted)));
-    Ok(Unpacked { bytes, was_packed: true })
+    Ok(UnpackedFile { bytes, was_packed: true })
 }
 
 impl Input {
@@ -85,7 +85,7 @@ impl Input {
     /// The part of an archive with this name, if it exists.
     pub(crate) fn part(archive: &Archive, name: &str) -> Result<Option<Self>, ImportError> {
         let Some(bytes) = archive.part(name)? else { return Ok(None) };
-        Self::decoded(archive.path(), Unpacked { bytes, was_packed: true }, None, &|| archive.part(name)).map(Some)
+        Self::decoded(archive.path(), UnpackedFile { bytes, was_packed: true }, None, &|| archive.part(name)).map(Some)
     }
 
     /// A table that was extracted from a workbook, to be read instead of it.
@@ -97,7 +97,7 @@ impl Input {
     /// `again` opens the same bytes a second time.
     fn decoded(
         path: &Path,
-        Unpacked { mut bytes, was_packed }: Unpacked,
+        UnpackedFile { mut bytes, was_packed }: UnpackedFile,
         named: Option<Encoding>,
         again: &dyn Fn() -> Result<Option<Box<dyn BufRead>>, ImportError>,
     ) -> Result<Self, ImportError> {
@@ -123,7 +123,7 @@ impl Input {
             return Err(refused(EncodingProblem::IsUtf8(encoding)));
         }
         bytes.consume(mark_bytes);
-        let mut text = Decoding::new(bytes, encoding);
+        let mut text = DecodingReader::new(bytes, encoding);
         if has_old_line_ends(text.fill_buf().map_err(failed)?) {
             return Ok(input(Box::new(BufReader::with_capacity(CHUNK_BYTES, OldLineEnds(Box::new(text)))), true, None));
         }
@@ -197,13 +197,13 @@ impl Read for OldLineEnds {
 }
 
 /// Counts lines, and limits how many bytes can be read. This bounds the memory that a parser needs for one record.
-pub(crate) struct Metered<R> {
+pub(crate) struct MeteredReader<R> {
     inner: R,
     line: u64,
     left: u64,
 }
 
-impl<R: BufRead> Metered<R> {
+impl<R: BufRead> MeteredReader<R> {
     pub(crate) fn new(inner: R) -> Self {
         Self { inner, line: 1, left: u64::MAX }
     }
@@ -219,7 +219,7 @@ impl<R: BufRead> Metered<R> {
     }
 }
 
-impl<R: BufRead> Read for Metered<R> {
+impl<R: BufRead> Read for MeteredReader<R> {
     fn read(&mut self, buf: &mut [u8]) -> io::Result<usize> {
         let mut available = self.fill_buf()?;
         let read = available.read(buf)?;
@@ -228,7 +228,7 @@ impl<R: BufRead> Read for Metered<R> {
     }
 }
 
-impl<R: BufRead> BufRead for Metered<R> {
+impl<R: BufRead> BufRead for MeteredReader<R> {
     fn fill_buf(&mut self) -> io::Result<&[u8]> {
         if self.left == 0 {
             return Err(io::ErrorKind::FileTooLarge.into());

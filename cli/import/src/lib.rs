@@ -63,13 +63,13 @@ use comity_core::subjects::subject::Slug;
 pub use self::dates::{DayOrder, UnknownDayOrder, typed_date};
 pub use self::error::{EncodingProblem, FormatName, ImportError, OtherFile};
 pub use self::format::{Format, UnknownFormat};
-pub use self::grid::stream::{Headers, Shape, Streamed, StreamedRow, Tables};
+pub use self::grid::stream::{GridEvent, Headers, Shape, StreamedRow, Tables};
 pub use self::grid::{Grid, GridRow, is_converted, is_formula_error, looks_like_date};
 pub use self::hints::Hints;
 pub use self::input::{Progress, ensure_text};
 pub use self::record_id::record_id;
-pub use self::sink::{LeftOut, PossibleCut, Stopped, Tally};
-pub use self::workbook::{TakenOut, Unclear, Unread, letters};
+pub use self::sink::{ImportStopped, LeftOut, PossibleCut, Tally};
+pub use self::workbook::{TakenOut, Unclear, UnreadCause, letters};
 
 /// Reads a list, and passes each designation to `take` in the order of the files. `list` is the list that the records' ids belong to:
 /// [`Format::list_in`], unless the same format carries another list.
@@ -84,7 +84,7 @@ pub fn read(
     list: Slug,
     files: &[PathBuf],
     progress: &Progress,
-    take: &mut dyn FnMut(Designation) -> Result<(), Stopped>,
+    take: &mut dyn FnMut(Designation) -> Result<(), ImportStopped>,
 ) -> Result<Tally, ImportError> {
     read_with(&Hints::default(), format, list, files, progress, take)
 }
@@ -99,7 +99,7 @@ pub fn read_with(
     list: Slug,
     files: &[PathBuf],
     progress: &Progress,
-    take: &mut dyn FnMut(Designation) -> Result<(), Stopped>,
+    take: &mut dyn FnMut(Designation) -> Result<(), ImportStopped>,
 ) -> Result<Tally, ImportError> {
     let mut sink = sink::Sink::new(format.imposes(&list), take);
     let source = format.source(files, list, hints, progress);

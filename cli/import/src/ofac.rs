@@ -16,7 +16,7 @@ use comity_core::subjects::subject::{Address, Programme, Slug, Subject, SubjectK
 
 pub(crate) use self::document::Document;
 pub(crate) use self::features::period;
-pub(crate) use self::listed::Listed;
+pub(crate) use self::listed::SubjectsByName;
 pub(crate) use self::names::{full_name, name, name_kind};
 pub(crate) use self::statements::{Profile, is_label, split};
 use crate::countries;

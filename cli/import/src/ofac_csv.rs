@@ -16,7 +16,7 @@ pub(crate) use self::files::files_at;
 pub use self::files::main_name;
 use self::table::Table;
 use crate::error::ImportError;
-use crate::ofac::{self, Listed, Profile};
+use crate::ofac::{self, Profile, SubjectsByName};
 use crate::sink::{CUT_REMARKS, PossibleCut, Sink};
 use crate::source::{Source, Spec};
 
@@ -67,7 +67,7 @@ struct Set {
     addresses: Table,
     comments: Option<Table>,
     list: Slug,
-    listed: Listed,
+    listed: SubjectsByName,
 }
 
 /// A subject with its data from all files.
@@ -86,7 +86,7 @@ impl Set {
         let files = Files::find(source)?;
         // Links can refer to later records, so the names are read first.
         let mut names = Table::open(files.open_first_pass(source)?, MAIN_COLUMNS)?;
-        let mut listed = Listed::default();
+        let mut listed = SubjectsByName::default();
         while let Some(uid) = names.advance()? {
             if let Some(name) = names.text(1) {
                 listed.add(&name, uid);

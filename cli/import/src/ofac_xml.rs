@@ -6,7 +6,7 @@ use comity_core::values::edtf::PartialDate;
 
 use crate::element::Element;
 use crate::error::ImportError;
-use crate::ofac::{self, Document as Said, Listed, Profile};
+use crate::ofac::{self, Document as Said, Profile, SubjectsByName};
 use crate::sink::Sink;
 use crate::source::{Source, Spec};
 use crate::xml::Document;
@@ -56,9 +56,9 @@ fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>,
 }
 
 /// Links are names and can refer to later records, so the names are read first.
-fn listed(source: &Source<'_>) -> Result<Listed, ImportError> {
+fn listed(source: &Source<'_>) -> Result<SubjectsByName, ImportError> {
     let mut document = Document::open(source.open_first_pass()?)?;
-    let mut listed = Listed::default();
+    let mut listed = SubjectsByName::default();
     while let Some(record) = document.next_part(&[], |_, part| matches!(part, "uid" | "lastName" | "firstName"))? {
         if record.name == "sdnEntry"
             && let Some(name) = ofac::full_name(record.child_text("lastName"), record.child_text("firstName"))

@@ -5,7 +5,7 @@ use std::io::{self, BufRead, Read, Seek, SeekFrom};
 use std::path::{Path, PathBuf};
 
 use crate::error::ImportError;
-use crate::input::{Input, Metered};
+use crate::input::{Input, MeteredReader};
 use crate::text::{received, unguarded};
 
 /// A longer row means that an unclosed quote has joined the rest of the file. The longest real row is below 64 KiB.
@@ -44,7 +44,12 @@ impl Rows {
             // Not CRLF: the reader would leave each LF to the next record and count lines wrong.
             .terminator(csv::Terminator::Any(b'\n'))
             .buffer_capacity(BUFFER_BYTES)
-            .from_reader(Rereadable { inner: Metered::new(input.into_reader()), kept: Vec::new(), first: 0, at: 0 });
+            .from_reader(Rereadable {
+                inner: MeteredReader::new(input.into_reader()),
+                kept: Vec::new(),
+                first: 0,
+                at: 0,
+            });
         let record = csv::ByteRecord::new();
         Self { file, reader, record, line: 1, separator, header_columns: None, unclosed: Vec::new(), reported: 0 }
     }
@@ -241,7 +246,7 @@ fn well_quoted_columns(row: &[u8], separator: u8) -> Option<usize> {
 
 /// A file whose bytes can be read again from the beginning of the present row.
 struct Rereadable {
-    inner: Metered<Box<dyn BufRead>>,
+    inner: MeteredReader<Box<dyn BufRead>>,
     kept: Vec<u8>,
     /// Where the first kept byte is in the file.
     first: u64,

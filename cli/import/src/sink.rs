@@ -16,11 +16,11 @@ use crate::tidy::{add_noted_numbers, mark_false_papers, mark_shared_codes, once,
 use crate::workbook::TakenOut;
 
 /// Values of a record that fit into no field: for each its place in the source, and its text.
-pub(crate) type Unread = Vec<(String, String)>;
+pub(crate) type UnreadValues = Vec<(String, String)>;
 
 /// The receiver of the designations has stopped the import.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Stopped;
+pub struct ImportStopped;
 
 /// The counts of an import, to compare with the authority's own numbers.
 #[derive(Debug, Clone, Default, PartialEq, Eq, serde::Serialize)]
@@ -124,7 +124,7 @@ const OTHER_PLACES: &str = "other places";
 
 /// Receives the records from an importer.
 pub(crate) struct Sink<'a> {
-    take: &'a mut dyn FnMut(Designation) -> Result<(), Stopped>,
+    take: &'a mut dyn FnMut(Designation) -> Result<(), ImportStopped>,
     /// The measure for records that name none.
     imposes: Option<Slug>,
     /// The ids so far, each with its line.
@@ -134,7 +134,10 @@ pub(crate) struct Sink<'a> {
 }
 
 impl<'a> Sink<'a> {
-    pub(crate) fn new(imposes: Option<Slug>, take: &'a mut dyn FnMut(Designation) -> Result<(), Stopped>) -> Self {
+    pub(crate) fn new(
+        imposes: Option<Slug>,
+        take: &'a mut dyn FnMut(Designation) -> Result<(), ImportStopped>,
+    ) -> Self {
         Self { take, imposes, seen: HashMap::new(), seen_bytes: 0, tally: Tally::default() }
     }
 
@@ -185,7 +188,7 @@ impl<'a> Sink<'a> {
         self.tally.names += designation.subject.names.len() as u64;
         self.tally.addresses += designation.subject.addresses.len() as u64;
         self.tally.identifiers += designation.subject.identifiers.len() as u64;
-        (self.take)(designation).map_err(|Stopped| ImportError::Stopped)
+        (self.take)(designation).map_err(|ImportStopped| ImportError::Stopped)
     }
 
     /// Removes the default measure, for a list whose records name their own.

@@ -14,7 +14,7 @@ pub(crate) use comity_core::subjects::subject::typed_number::whole_number;
 use comity_core::subjects::subject::typed_number::{exact_number, is_digits};
 pub use comity_core::subjects::subject::typed_number::{number_as_issued, plain_digits};
 
-pub(crate) use self::decoding::Decoding;
+pub(crate) use self::decoding::DecodingReader;
 pub use self::decoding::NotText;
 pub use self::encoding::{Encoding, UnknownEncoding};
 pub(crate) use self::entities::without_entities;
@@ -28,7 +28,7 @@ pub(crate) use self::unicode::{hyphened, make_clean, received};
 pub fn decode(bytes: &[u8]) -> Result<String, NotText> {
     let (encoding, mark_bytes) = marked_encoding(bytes).unwrap_or((Encoding::UTF_8, 0));
     let mut text = String::new();
-    let read = Decoding::new(bytes.get(mark_bytes..).unwrap_or_default(), encoding).read_to_string(&mut text);
+    let read = DecodingReader::new(bytes.get(mark_bytes..).unwrap_or_default(), encoding).read_to_string(&mut text);
     match read.err().as_ref().and_then(NotText::of) {
         Some(error) => Err(error),
         None => Ok(text.split('\n').map(restored).collect::<Vec<_>>().join("\n")),

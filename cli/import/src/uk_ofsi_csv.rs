@@ -22,7 +22,7 @@ use crate::dates::DayOrder;
 use crate::element::Element;
 use crate::error::ImportError;
 use crate::layout::{Columns, Layout, has_columns};
-use crate::sink::{Sink, Unread};
+use crate::sink::{Sink, UnreadValues};
 use crate::source::{Source, Spec};
 use crate::table::{Groups, Table};
 use crate::text::{record_number, word};
@@ -122,8 +122,8 @@ fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>,
     Ok(published)
 }
 
-fn designation(record: SourceRecord, rows: &[Element]) -> (Designation, Unread) {
-    let mut unread = Unread::new();
+fn designation(record: SourceRecord, rows: &[Element]) -> (Designation, UnreadValues) {
+    let mut unread = UnreadValues::new();
     let mut subject = Subject::new(kind(rows, &mut unread));
     subject.source_records.push(record.clone());
     names(rows, &mut subject.names, &mut unread);
@@ -173,7 +173,7 @@ fn designation(record: SourceRecord, rows: &[Element]) -> (Designation, Unread) 
     (designation, unread)
 }
 
-fn kind(rows: &[Element], unread: &mut Unread) -> SubjectKind {
+fn kind(rows: &[Element], unread: &mut UnreadValues) -> SubjectKind {
     let mut stated = rows.iter().filter_map(|row| row.child_text("Group Type"));
     let first = stated.next();
     let said = first.map(word).unwrap_or_default();
@@ -188,7 +188,7 @@ fn kind(rows: &[Element], unread: &mut Unread) -> SubjectKind {
 }
 
 /// Several primary names are spellings of one name. Only the first stays primary.
-fn names(rows: &[Element], names: &mut Vec<Name>, unread: &mut Unread) {
+fn names(rows: &[Element], names: &mut Vec<Name>, unread: &mut UnreadValues) {
     for row in rows {
         // Name 6 is the surname, or the whole name of an organisation, and the others come before it.
         let parts = ["Name 1", "Name 2", "Name 3", "Name 4", "Name 5", "Name 6"];
@@ -222,7 +222,7 @@ fn names(rows: &[Element], names: &mut Vec<Name>, unread: &mut Unread) {
     }
 }
 
-fn birth_date(row: &Element, unread: &mut Unread) -> Option<DateRange> {
+fn birth_date(row: &Element, unread: &mut UnreadValues) -> Option<DateRange> {
     let text = row.child_text("DOB")?;
     let date = dates::day_first(text).map(DateRange::single).or_else(|| dates::parse(text));
     if date.is_none() {
@@ -258,7 +258,7 @@ fn address(row: &Element) -> Address {
     }
 }
 
-fn days(rows: &[Element], column: &str, unread: &mut Unread) -> Vec<PartialDate> {
+fn days(rows: &[Element], column: &str, unread: &mut UnreadValues) -> Vec<PartialDate> {
     let mut days = Vec::new();
     for text in rows.iter().filter_map(|row| row.child_text(column)) {
         match dates::day_first(text) {

@@ -18,7 +18,7 @@ use self::row::Entry;
 use crate::element::{Element, filled};
 use crate::error::ImportError;
 use crate::layout::{Columns, Layout, has_columns};
-use crate::ofac::{self, Listed};
+use crate::ofac::{self, SubjectsByName};
 use crate::rows::text_of;
 use crate::sink::Sink;
 use crate::source::{Source, Spec};
@@ -123,13 +123,13 @@ struct Subjects<'a> {
     file: PathBuf,
     /// The field that has the subject's id.
     id: &'static str,
-    listed: Listed,
+    listed: SubjectsByName,
     today: Date,
     pending: Option<Entry>,
 }
 
 impl<'a> Subjects<'a> {
-    fn new(source: &'a Source<'a>, file: &Path, id: &'static str, listed: Listed) -> Self {
+    fn new(source: &'a Source<'a>, file: &Path, id: &'static str, listed: SubjectsByName) -> Self {
         Self { source, file: file.to_owned(), id, listed, today: source.hints.today(), pending: None }
     }
 
@@ -182,7 +182,7 @@ const ENTRY_MAX_BYTES: usize = 16 * 1024 * 1024;
 /// The names of the subjects, by OFAC's numbers.
 #[derive(Default)]
 struct Names {
-    listed: Listed,
+    listed: SubjectsByName,
     before: Option<u64>,
 }
 

@@ -5,7 +5,7 @@
 //! files. So each format has its own reader here.
 //!
 //! INVARIANT: within rows and cells, and in the list of sheets, no reader passes over what it does not know. Such
-//! content makes its cell [`Unread`], and a cell or sheet without a place makes the file refused.
+//! content makes its cell [`UnreadCause`], and a cell or sheet without a place makes the file refused.
 
 mod cells;
 mod number_format;
@@ -24,7 +24,7 @@ use comity_core::values::edtf::PartialDate;
 use comity_system::fs::temporary_file;
 
 pub(crate) use self::cells::Cell;
-pub use self::cells::{Unclear, Unread};
+pub use self::cells::{Unclear, UnreadCause};
 use self::ods::Ods;
 pub(crate) use self::sheet::Rows;
 pub use self::sheet::letters;

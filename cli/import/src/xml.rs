@@ -11,7 +11,7 @@ use quick_xml::reader::Reader;
 
 use crate::element::Element;
 use crate::error::{EncodingProblem, ImportError};
-use crate::input::{Input, Metered};
+use crate::input::{Input, MeteredReader};
 use crate::text::NotText;
 
 /// The largest record: real ones stay below 1 MiB.
@@ -31,7 +31,7 @@ const CUT_SHORT: &str = "the file ends in the middle of a record: it is cut shor
 /// A document that is read element by element.
 pub(crate) struct Document {
     file: PathBuf,
-    reader: Reader<Metered<Box<dyn BufRead>>>,
+    reader: Reader<MeteredReader<Box<dyn BufRead>>>,
     buffer: Vec<u8>,
     /// The root, without its contents.
     root: Element,
@@ -46,7 +46,7 @@ impl Document {
     /// Reads up to the root element.
     pub(crate) fn open(input: Input) -> Result<Self, ImportError> {
         let file = input.path().to_owned();
-        let mut reader = Reader::from_reader(Metered::new(input.into_reader()));
+        let mut reader = Reader::from_reader(MeteredReader::new(input.into_reader()));
         reader.config_mut().expand_empty_elements = true;
         let mut document = Self {
             file,

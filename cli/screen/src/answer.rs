@@ -8,7 +8,7 @@ use std::sync::Arc;
 use comity_core::Timestamp;
 use comity_core::subjects::subject::{Slug, Subject};
 use comity_core::values::edtf::DateRange;
-use comity_import::Unread;
+use comity_import::UnreadCause;
 use comity_names::{NotChecked, Reason, Verdict};
 use serde::{Serialize, Serializer};
 
@@ -185,11 +185,11 @@ pub enum Unchecked {
     Name(NotChecked),
 }
 
-impl From<Unread> for Unchecked {
-    fn from(why: Unread) -> Self {
+impl From<UnreadCause> for Unchecked {
+    fn from(why: UnreadCause) -> Self {
         match why {
-            Unread::NotCalculated => Self::FormulaNotCalculated,
-            Unread::UnknownContent => Self::UnreadCell,
+            UnreadCause::NotCalculated => Self::FormulaNotCalculated,
+            UnreadCause::UnknownContent => Self::UnreadCell,
         }
     }
 }

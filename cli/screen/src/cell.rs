@@ -5,7 +5,7 @@
 use std::fmt;
 use std::sync::Arc;
 
-use comity_import::Unread;
+use comity_import::UnreadCause;
 use serde::Serialize;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -44,7 +44,7 @@ pub(crate) enum Reading {
     /// Its header says that it is a name, and its letters are unknown or lost.
     UnreadableName,
     /// It may say more than its text. The cell has another reading, too.
-    Unread(Unread),
+    Unread(UnreadCause),
     /// It is screened as a party's name already, but only a guess says so, or that the party is a company.
     OfParty,
     /// Its header says that it names a ship or an aircraft.
@@ -62,7 +62,7 @@ impl FurtherCell {
         Self { text, column, reading, party: None, varies: false }
     }
 
-    pub(crate) fn unread(&self) -> Option<Unread> {
+    pub(crate) fn unread(&self) -> Option<UnreadCause> {
         if let Reading::Unread(why) = self.reading { Some(why) } else { None }
     }
 }

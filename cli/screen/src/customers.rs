@@ -20,7 +20,7 @@ use std::sync::Arc;
 use comity_core::counted;
 use comity_import::spreadsheet::{ColumnMap, SpreadsheetError};
 use comity_import::{
-    Grid, GridRow, Headers as _, Hints, ImportError, Progress, Shape, Streamed, StreamedRow, Tables, letters,
+    Grid, GridEvent, GridRow, Headers as _, Hints, ImportError, Progress, Shape, StreamedRow, Tables, letters,
 };
 
 use self::headers::{CustomerHeaders, HeaderColumn};
@@ -136,7 +136,7 @@ impl CustomerFile {
         let mut failure = None;
         let again = std::iter::once_with(|| open(&Progress::default())).flatten().flatten();
         let again = again.map_while(|next| next.map_err(|error| failure = Some(error)).ok());
-        let samples = again.filter_map(|it| if let Streamed::Table(sample, _) = it { Some(*sample) } else { None });
+        let samples = again.filter_map(|it| if let GridEvent::Table(sample, _) = it { Some(*sample) } else { None });
         let checked = map.check(samples);
         failure.map_or(Ok(()), Err)?;
         checked?;
@@ -192,9 +192,9 @@ impl CustomerFile {
         FileSummary { no_names, proposed_map: self.proposed_map.finish(self.has_customers), ..self.summary }
     }
 
-    fn follow(&mut self, next: Streamed) -> Option<FileRow> {
+    fn follow(&mut self, next: GridEvent) -> Option<FileRow> {
         match next {
-            Streamed::Sheet(name, is_wanted) => {
+            GridEvent::Sheet(name, is_wanted) => {
                 self.end_sheet();
                 self.sheet = Some(name.as_str().into());
                 self.is_sheet_wanted = is_wanted;
@@ -202,12 +202,12 @@ impl CustomerFile {
                 row.cells.push(name);
                 is_wanted.then(|| self.file_row(Arc::default(), row, RowKind::SheetName))
             }
-            Streamed::Table(sample, short_rows) => {
+            GridEvent::Table(sample, short_rows) => {
                 self.is_sheet_read = true;
                 let table = self.begin_table(*sample, short_rows);
                 Some(self.file_row(table, GridRow::default(), RowKind::Header))
             }
-            Streamed::Row(row) => {
+            GridEvent::Row(row) => {
                 self.is_sheet_read = true;
                 Some(self.row(row))
             }

@@ -6,7 +6,7 @@ use comity_core::list::export::KnownAs;
 use comity_core::official::citation::{citation, list_name, official_number};
 use comity_core::subjects::subject::{CountryCode, Name, Slug, SourceRecord, state_name};
 use comity_core::{MemberId, counted};
-use comity_import::Unread;
+use comity_import::UnreadCause;
 use comity_names::list_age::FRESH_DAYS;
 use comity_names::{NotChecked, Reason, TEXT_MAX_CHARS, Verdict};
 
@@ -125,8 +125,8 @@ impl Unchecked {
         let text = match self {
             Self::BrokenRow => "the row's cells do not fit the columns: check its quotes",
             Self::DoubtfulRow => "the cells may be in other columns: check the row's length, ditto marks and header",
-            Self::FormulaNotCalculated => return format!("a cell {}", Unread::NotCalculated),
-            Self::UnreadCell => return format!("a cell {}", Unread::UnknownContent),
+            Self::FormulaNotCalculated => return format!("a cell {}", UnreadCause::NotCalculated),
+            Self::UnreadCell => return format!("a cell {}", UnreadCause::UnknownContent),
             Self::Name(NotChecked::NoName) => "no name, or only initials or numbers: give the whole name",
             Self::Name(NotChecked::TooLong) => {
                 return format!(

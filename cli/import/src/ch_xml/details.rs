@@ -6,12 +6,12 @@ use comity_core::values::edtf::DateRange;
 use super::names;
 use super::tables::{Place, Tables};
 use crate::element::Element;
-use crate::sink::Unread;
+use crate::sink::UnreadValues;
 use crate::tidy::push_within;
 use crate::{countries, dates};
 
 /// Adds the body of a record to the subject.
-pub(super) fn add(body: &Element, tables: &Tables, subject: &mut Subject, unread: &mut Unread) {
+pub(super) fn add(body: &Element, tables: &Tables, subject: &mut Subject, unread: &mut UnreadValues) {
     body.skip_attributes(&["ssid"]);
     for identity in body.children("identity") {
         identity.skip_attributes(&["ssid"]);
@@ -56,7 +56,7 @@ pub(super) fn add(body: &Element, tables: &Tables, subject: &mut Subject, unread
     }
 }
 
-fn add_birth(date: &Element, subject: &mut Subject, unread: &mut Unread) {
+fn add_birth(date: &Element, subject: &mut Subject, unread: &mut UnreadValues) {
     date.skip_attributes(&["ssid"]);
     let [year, month, day] = ["year", "month", "day"].map(|part| date.attribute(part));
     let calendar = date.attribute("calendar").filter(|calendar| !calendar.eq_ignore_ascii_case("gregorian"));

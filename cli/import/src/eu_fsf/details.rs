@@ -7,7 +7,7 @@ use jiff::civil::Date;
 use crate::countries;
 use crate::dates;
 use crate::element::Element;
-use crate::sink::Unread;
+use crate::sink::UnreadValues;
 use crate::tidy::calls_false;
 
 /// The kind of identifier for each type of document. Other types become `other_id`, with the source's name for them.
@@ -30,7 +30,7 @@ const DOCUMENTS: &[(&str, &str)] = &[
 ];
 
 /// Adds all these details to the subject. `today` decides which citizenships have ended.
-pub(super) fn add(record: &Element, today: Date, subject: &mut Subject, unread: &mut Unread) {
+pub(super) fn add(record: &Element, today: Date, subject: &mut Subject, unread: &mut UnreadValues) {
     for birth in record.children("birthdate") {
         add_birth(birth, subject, unread);
     }
@@ -53,7 +53,7 @@ fn country(element: &Element) -> (Option<CountryCode>, Option<String>) {
     (code, name.or(stated).filter(|_| code.is_none()).map(str::to_owned))
 }
 
-fn add_citizenship(citizenship: &Element, today: Date, subject: &mut Subject, unread: &mut Unread) {
+fn add_citizenship(citizenship: &Element, today: Date, subject: &mut Subject, unread: &mut UnreadValues) {
     let (code, name) = country(citizenship);
     let end = citizenship.attribute("disenfranchisementDate");
     let has_ended = end.and_then(|text| text.get(..10)?.parse::<Date>().ok()).is_some_and(|day| day <= today);
@@ -66,7 +66,7 @@ fn add_citizenship(citizenship: &Element, today: Date, subject: &mut Subject, un
     subject.notes.extend(citizenship.child_texts("remark").map(|remark| format!("citizenship: {remark}")));
 }
 
-fn add_birth(birth: &Element, subject: &mut Subject, unread: &mut Unread) {
+fn add_birth(birth: &Element, subject: &mut Subject, unread: &mut UnreadValues) {
     let country = birth.attribute("countryDescription").filter(|name| *name != "UNKNOWN");
     birth.skip_attributes(&["countryIso2Code"]);
     let parts = ["place", "city", "zipCode", "region"].into_iter().filter_map(|part| birth.attribute(part));
@@ -102,7 +102,7 @@ fn add_birth(birth: &Element, subject: &mut Subject, unread: &mut Unread) {
     }
 }
 
-fn add_address(element: &Element, subject: &mut Subject, unread: &mut Unread) {
+fn add_address(element: &Element, subject: &mut Subject, unread: &mut UnreadValues) {
     let text = |name: &str| element.attribute(name).map(str::to_owned);
     let (code, name) = country(element);
     let po_box = text("poBox").map(|number| format!("PO Box {number}"));
@@ -137,7 +137,7 @@ fn add_address(element: &Element, subject: &mut Subject, unread: &mut Unread) {
     });
 }
 
-fn add_document(element: &Element, subject: &mut Subject, unread: &mut Unread) {
+fn add_document(element: &Element, subject: &mut Subject, unread: &mut UnreadValues) {
     let (country, unknown) = country(element);
     let [number, latin, stated, title] =
         ["number", "latinNumber", "identificationTypeCode", "identificationTypeDescription"]

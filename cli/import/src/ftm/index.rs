@@ -11,7 +11,7 @@ use comity_system::fs::{File, temporary_file};
 
 use super::referents;
 use crate::error::ImportError;
-use crate::input::{Input, Metered};
+use crate::input::{Input, MeteredReader};
 use crate::sink::Sink;
 
 /// The longest entity: real ones stay below 1 MiB.
@@ -74,7 +74,7 @@ impl Index {
             marks_targets: false,
             has_topics: false,
         };
-        let mut lines = Metered::new(reader);
+        let mut lines = MeteredReader::new(reader);
         let (mut offset, mut line, mut text) = (begins, 0, Vec::new());
         loop {
             text.clear();

@@ -7,7 +7,7 @@ use super::converted::is_formula_error;
 use crate::element::filled;
 use crate::error::ImportError;
 use crate::text::{received, unguarded, without_entities};
-use crate::workbook::{Row, Unclear, Unread};
+use crate::workbook::{Row, Unclear, UnreadCause};
 
 /// The header is within this many rows: people put titles above it.
 pub(super) const HEADER_MAX_ROWS: usize = 20;
@@ -102,7 +102,7 @@ impl GridRow {
     }
 
     /// The columns whose cells may say more than their texts.
-    pub fn unread(&self) -> impl Iterator<Item = (usize, Unread)> {
+    pub fn unread(&self) -> impl Iterator<Item = (usize, UnreadCause)> {
         self.details.iter().filter_map(|(column, details)| Some((*column, details.unclear?.unread()?)))
     }
 

@@ -40,7 +40,7 @@ pub struct StreamedRow {
 
 /// What comes next in a file.
 #[derive(Debug)]
-pub enum Streamed {
+pub enum GridEvent {
     /// The name of a sheet with rows, and whether it was asked for. Its rows follow if it was, unless it has no
     /// header and is larger than a table can be.
     Sheet(String, bool),
@@ -108,23 +108,23 @@ impl<H: Headers> Tables<H> {
         Ok(Self { path: path.to_owned(), headers, source, ready, header: None, hidden_columns, is_from_1904: false })
     }
 
-    fn read(&mut self) -> Result<Option<Streamed>, ImportError> {
+    fn read(&mut self) -> Result<Option<GridEvent>, ImportError> {
         if self.ready.is_empty() {
             self.read_sheet()?;
         }
         self.read_rows(2)?;
         Ok(match self.ready.pop_front() {
             None => None,
-            Some(Line::Sheet(name, is_wanted)) => Some(Streamed::Sheet(name, is_wanted)),
+            Some(Line::Sheet(name, is_wanted)) => Some(GridEvent::Sheet(name, is_wanted)),
             Some(Line::Header(header)) => Some(self.table(header)?),
             Some(Line::Row(row, shape)) => {
                 let is_above_header = matches!(self.ready.front(), Some(Line::Header(_)));
-                Some(Streamed::Row(StreamedRow { row, shape, is_above_header }))
+                Some(GridEvent::Row(StreamedRow { row, shape, is_above_header }))
             }
         })
     }
 
-    fn table(&mut self, header: GridRow) -> Result<Streamed, ImportError> {
+    fn table(&mut self, header: GridRow) -> Result<GridEvent, ImportError> {
         self.read_rows(SAMPLE_ROWS)?;
         let (mut sample, mut short_rows) = (Part::with_header_at(0), 0);
         (sample.hidden_columns, sample.is_from_1904) = (self.hidden_columns.clone(), self.is_from_1904);
@@ -136,7 +136,7 @@ impl<H: Headers> Tables<H> {
                 sample.push(&self.path, row.clone())?;
             }
         }
-        Ok(Streamed::Table(Box::new(Grid::of(sample)), short_rows))
+        Ok(GridEvent::Table(Box::new(Grid::of(sample)), short_rows))
     }
 
     /// Reads CSV until so many lines are ready.
@@ -198,7 +198,7 @@ impl<H: Headers> Tables<H> {
 }
 
 impl<H: Headers> Iterator for Tables<H> {
-    type Item = Result<Streamed, ImportError>;
+    type Item = Result<GridEvent, ImportError>;
 
     fn next(&mut self) -> Option<Self::Item> {
         self.read().transpose()

@@ -8,7 +8,7 @@ use comity_system::fs::{self, File};
 use zip::read::{ArchiveOffset, Config, ZipArchiveMetadata, ZipFileEntry};
 use zip::{CompressionMethod, ZipArchive, ZipReadOptions};
 
-use super::counted::{CHUNK_BYTES, Counted, Progress};
+use super::counted::{CHUNK_BYTES, CountingFile, Progress};
 use super::size;
 use crate::error::ImportError;
 
@@ -99,16 +99,17 @@ impl Archive {
         let mut file = File::open(&self.path)?;
         let start = part.with_reader(&mut file, ZipReadOptions::new()).ok().and_then(|part| part.data_start());
         file.seek(SeekFrom::Start(start.ok_or_else(damaged)?))?;
-        let packed = Counted::new(file, &self.progress).take(packed_bytes);
+        let packed = CountingFile::new(file, &self.progress).take(packed_bytes);
         let unpacked: Box<dyn Read> =
             if is_deflated { Box::new(flate2::read::DeflateDecoder::new(packed)) } else { Box::new(packed) };
-        let checked = Checked { inner: unpacked, seen: flate2::Crc::new(), expected: checksum, left: unpacked_bytes };
+        let checked =
+            ChecksumReader { inner: unpacked, seen: flate2::Crc::new(), expected: checksum, left: unpacked_bytes };
         Ok(Box::new(BufReader::with_capacity(CHUNK_BYTES, checked)))
     }
 }
 
 fn read_contents(path: &Path) -> io::Result<Arc<ZipArchiveMetadata>> {
-    let mut file = Capped { inner: BufReader::new(File::open(path)?), read_bytes: 0 };
+    let mut file = CappedFile { inner: BufReader::new(File::open(path)?), read_bytes: 0 };
     // With any other offset, an archive inside a file that is cut short could be taken for the file itself.
     let config = Config { archive_offset: ArchiveOffset::Known(0) };
     let contents = ZipArchive::with_config(config, &mut file).map(|archive| archive.metadata());
@@ -124,18 +125,18 @@ fn read_contents(path: &Path) -> io::Result<Arc<ZipArchiveMetadata>> {
 }
 
 /// A file that ends after [`CONTENTS_MAX_BYTES`] were read from it, at whatever places.
-struct Capped {
+struct CappedFile {
     inner: BufReader<File>,
     read_bytes: u64,
 }
 
-impl Capped {
+impl CappedFile {
     const fn is_exhausted(&self) -> bool {
         self.read_bytes > CONTENTS_MAX_BYTES
     }
 }
 
-impl Read for Capped {
+impl Read for CappedFile {
     fn read(&mut self, buf: &mut [u8]) -> io::Result<usize> {
         if self.is_exhausted() {
             return Ok(0);
@@ -146,7 +147,7 @@ impl Read for Capped {
     }
 }
 
-impl Seek for Capped {
+impl Seek for CappedFile {
     fn seek(&mut self, position: SeekFrom) -> io::Result<u64> {
         self.inner.seek(position)
     }
@@ -161,14 +162,14 @@ fn unfit(problem: &'static str) -> io::Error {
 }
 
 /// Checks the checksum of a part, and that it is no larger than the table of contents says.
-struct Checked {
+struct ChecksumReader {
     inner: Box<dyn Read>,
     seen: flate2::Crc,
     expected: u32,
     left: u64,
 }
 
-impl Read for Checked {
+impl Read for ChecksumReader {
     fn read(&mut self, buf: &mut [u8]) -> io::Result<usize> {
         let read = self.inner.read(buf)?;
         if read == 0 && !buf.is_empty() && self.seen.sum() != self.expected {

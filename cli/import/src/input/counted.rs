@@ -20,18 +20,18 @@ impl Progress {
 pub(super) const CHUNK_BYTES: usize = 64 * 1024;
 
 /// A file that counts the bytes read.
-pub(super) struct Counted {
+pub(super) struct CountingFile {
     inner: File,
     progress: Progress,
 }
 
-impl Counted {
+impl CountingFile {
     pub(super) fn new(file: File, progress: &Progress) -> Self {
         Self { inner: file, progress: progress.clone() }
     }
 }
 
-impl Read for Counted {
+impl Read for CountingFile {
     fn read(&mut self, buf: &mut [u8]) -> io::Result<usize> {
         let read = self.inner.read(buf)?;
         self.progress.0.fetch_add(read as u64, Ordering::Relaxed);

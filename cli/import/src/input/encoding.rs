@@ -3,7 +3,7 @@
 use std::io::{self, BufRead};
 
 use crate::error::EncodingProblem;
-use crate::text::{Decoding, Encoding, NotText, marked_encoding};
+use crate::text::{DecodingReader, Encoding, NotText, marked_encoding};
 
 /// An XML declaration is within this many bytes.
 const DECLARATION_BYTES: usize = 1024;
@@ -32,7 +32,7 @@ fn declared(start: &[u8]) -> Result<Option<Encoding>, EncodingProblem> {
 
 /// Whether all bytes are valid UTF-8, and some are beyond ASCII. A legacy encoding would accept them as other letters.
 pub(super) fn is_utf_8_beyond_ascii(bytes: impl BufRead) -> io::Result<bool> {
-    let mut text = Decoding::new(bytes, Encoding::UTF_8);
+    let mut text = DecodingReader::new(bytes, Encoding::UTF_8);
     let mut is_beyond_ascii = false;
     loop {
         let piece = match text.fill_buf() {

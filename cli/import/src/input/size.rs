@@ -6,7 +6,7 @@ use std::path::Path;
 use comity_system::fs::File;
 use flate2::read::MultiGzDecoder;
 
-use super::counted::{CHUNK_BYTES, Counted, Progress};
+use super::counted::{CHUNK_BYTES, CountingFile, Progress};
 use crate::error::{ImportError, UNPACKED_MAX_BYTES, UNPACKED_MAX_TIMES};
 
 /// Up to this size it does not matter how well a file is packed.
@@ -24,7 +24,7 @@ pub(super) fn check(file: &Path, packed_bytes: u64, unpacked_bytes: u64) -> Resu
 pub(super) fn check_gzip(path: &Path) -> Result<(), ImportError> {
     let file = File::open(path).map_err(|source| ImportError::Read { file: path.to_owned(), source })?;
     let packed = Progress::default();
-    let mut reader = BufReader::with_capacity(CHUNK_BYTES, MultiGzDecoder::new(Counted::new(file, &packed)));
+    let mut reader = BufReader::with_capacity(CHUNK_BYTES, MultiGzDecoder::new(CountingFile::new(file, &packed)));
     let mut unpacked_bytes = 0;
     // The importer reports a damaged file, with the line.
     while let Ok(read @ 1..) = reader.fill_buf().map(<[u8]>::len) {

@@ -163,17 +163,17 @@ const CONTACTS: &[(&str, &str)] = &[
 const CURRENCY_ADDRESS: &str = "Digital Currency Address - ";
 
 /// An identifier, with a fact that does not fit into its fields.
-pub(super) struct Found {
+pub(super) struct FoundIdentifier {
     pub(super) identifier: Identifier,
     /// Whether the source also gives a date of issue or expiry, or calls it false.
     pub(super) has_validity: bool,
 }
 
 /// Reads a remark that is an identifier.
-pub(super) fn identifier(text: &str, subject: SubjectKind) -> Option<Found> {
+pub(super) fn identifier(text: &str, subject: SubjectKind) -> Option<FoundIdentifier> {
     if let Some((currency, address)) = text.strip_prefix(CURRENCY_ADDRESS).and_then(|rest| rest.split_once(' ')) {
         let found = bare("digital_currency_address", address.trim(), Some(currency.to_owned()), None)?;
-        return Some(Found { identifier: found, has_validity: false });
+        return Some(FoundIdentifier { identifier: found, has_validity: false });
     }
     let known = LABELS.iter().filter_map(|label| Some((label, after(text, label.text)?)));
     let (kind, scheme, country, rest) = match known.max_by_key(|(label, _)| label.text.len()) {
@@ -197,7 +197,7 @@ pub(super) fn identifier(text: &str, subject: SubjectKind) -> Option<Found> {
     if !value.bytes().any(|b| b.is_ascii_digit()) && !matches!(kind, "swift_bic" | "security_code" | "tail_number") {
         return None;
     }
-    Some(Found { identifier: bare(kind, value, scheme, stated.or(country))?, has_validity })
+    Some(FoundIdentifier { identifier: bare(kind, value, scheme, stated.or(country))?, has_validity })
 }
 
 /// Whether a text is only the label of a number or a contact.

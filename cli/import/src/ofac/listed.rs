@@ -5,24 +5,24 @@ use std::hash::{BuildHasher as _, RandomState};
 
 use comity_core::subjects::subject::{Link, Slug, SourceRecord};
 
-use super::statements::Linked;
+use super::statements::LinkStatement;
 
 /// The subjects of a list by their primary names. Holds some thirty bytes for each, however long the names are.
 #[derive(Default)]
-pub(crate) struct Listed {
+pub(crate) struct SubjectsByName {
     /// By the name's hash. `None` if several subjects have the name.
     by_name: HashMap<u64, Option<u64>>,
     hashes: RandomState,
 }
 
-impl Listed {
+impl SubjectsByName {
     pub(crate) fn add(&mut self, name: &str, uid: u64) {
         let hash = self.hashes.hash_one(name);
         self.by_name.entry(hash).and_modify(|known| *known = None).or_insert(Some(uid));
     }
 
     /// The link with the list's spelling of the name, and with the record if exactly one matches.
-    pub(crate) fn resolve(&self, linked: Linked, list: &Slug) -> Link {
+    pub(crate) fn resolve(&self, linked: LinkStatement, list: &Slug) -> Link {
         let found = linked.spellings().find_map(|spelling| {
             let uid = self.by_name.get(&self.hashes.hash_one(spelling))?;
             Some((spelling.to_owned(), *uid))

@@ -68,7 +68,7 @@ pub(crate) struct Counts {
 pub(crate) struct Profile {
     /// The subject without its links, which need the whole list.
     pub(crate) subject: Subject,
-    pub(crate) links: Vec<Linked>,
+    pub(crate) links: Vec<LinkStatement>,
     pub(crate) counts: Counts,
     /// The statements that went into the notes, by their first words if these are known.
     pub(crate) noted: Vec<&'static str>,
@@ -77,13 +77,13 @@ pub(crate) struct Profile {
 /// A link to another subject. The full stop at the end of the remarks may belong to its name (`HOLDING, S.A.`). Only the whole list shows
 /// whether it does.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Linked {
+pub(crate) struct LinkStatement {
     pub(crate) link: Link,
     /// The name with the full stop, if the remarks ended with one.
     pub(crate) dotted: Option<String>,
 }
 
-impl Linked {
+impl LinkStatement {
     /// The possible spellings of the name, the more likely first. OFAC adds no second full stop.
     pub(crate) fn spellings(&self) -> impl Iterator<Item = &str> {
         let undotted = self.dotted.as_deref().map_or(self.link.name.as_str(), |name| name.trim_end_matches('.'));
@@ -291,11 +291,11 @@ impl Profile {
         // Keep the last full stop of `HOLDING S.A.`: another one in the last word shows that it is an abbreviation.
         let abbreviated = name.rsplit(' ').next().is_some_and(|word| word.contains('.'));
         let stands = dotted.clone().filter(|_| abbreviated).unwrap_or_else(|| name.to_owned());
-        push_once(&mut self.links, Linked { link: Link::new(relation, stands, None), dotted });
+        push_once(&mut self.links, LinkStatement { link: Link::new(relation, stands, None), dotted });
         Outcome::Mapped
     }
 
-    fn identifier(&mut self, found: identifiers::Found) -> Outcome {
+    fn identifier(&mut self, found: identifiers::FoundIdentifier) -> Outcome {
         push_once(&mut self.subject.identifiers, found.identifier);
         if found.has_validity { Outcome::MappedInPart } else { Outcome::Mapped }
     }

@@ -34,7 +34,7 @@ impl NotText {
 }
 
 /// Reads a text as UTF-8. It fails with [`NotText`] in the error.
-pub(crate) struct Decoding<R> {
+pub(crate) struct DecodingReader<R> {
     bytes: R,
     encoding: Encoding,
     decoder: Decoder,
@@ -51,7 +51,7 @@ enum Decoder {
     Dos(u16),
 }
 
-impl<R: BufRead> Decoding<R> {
+impl<R: BufRead> DecodingReader<R> {
     /// `bytes` begin after any byte order mark.
     pub(crate) fn new(bytes: R, encoding: Encoding) -> Self {
         let decoder = match encoding {
@@ -107,7 +107,7 @@ fn lines_in(text: &str) -> u64 {
     memchr::memchr_iter(b'\n', text.as_bytes()).count() as u64
 }
 
-impl<R: BufRead> BufRead for Decoding<R> {
+impl<R: BufRead> BufRead for DecodingReader<R> {
     fn fill_buf(&mut self) -> io::Result<&[u8]> {
         while self.at >= self.text.len() && self.end.is_none() {
             self.decode_next_piece()?;
@@ -123,7 +123,7 @@ impl<R: BufRead> BufRead for Decoding<R> {
     }
 }
 
-impl<R: BufRead> Read for Decoding<R> {
+impl<R: BufRead> Read for DecodingReader<R> {
     fn read(&mut self, buf: &mut [u8]) -> io::Result<usize> {
         let read = self.fill_buf()?.read(buf)?;
         self.consume(read);

@@ -80,7 +80,7 @@ pub(crate) fn add_noted_numbers(designation: &mut Designation) {
 
 /// The words before a number that say what it is.
 #[derive(Default)]
-struct Labelled {
+struct NumberLabel {
     /// `None` if it only continues a list: `b) Libya number`.
     kind: Option<&'static str>,
     country: Option<CountryCode>,
@@ -107,7 +107,7 @@ fn find(text: &str) -> Vec<Identifier> {
                     Some(last) => continues_enumeration(&words, last, &number),
                     None => at == 0,
                 };
-                let next = Labelled { kind: kind_before.filter(|_| at == 0), country: None };
+                let next = NumberLabel { kind: kind_before.filter(|_| at == 0), country: None };
                 let label = label_before(before).or((is_next && !is_address(&words, &number)).then_some(next))?;
                 Some((value, count, label))
             });
@@ -209,7 +209,7 @@ fn code_in(word: &str) -> &str {
 }
 
 /// The longest label with which these words end, if it begins a statement.
-fn label_before(words: &[&str]) -> Option<Labelled> {
+fn label_before(words: &[&str]) -> Option<NumberLabel> {
     let mut start = words.len();
     let mut country = None;
     while start > words.len().saturating_sub(LABEL_MAX_WORDS) {
@@ -237,7 +237,7 @@ fn label_before(words: &[&str]) -> Option<Labelled> {
         (follows_mark || is_capital) && kind_from(at).is_some()
     };
     let continues_list = words.iter().skip(start).any(|word| is_marker(word));
-    (continues_list || (start..words.len()).any(begins_statement)).then_some(Labelled { kind, country })
+    (continues_list || (start..words.len()).any(begins_statement)).then_some(NumberLabel { kind, country })
 }
 
 fn is_term(word: &str) -> bool {

@@ -29,7 +29,7 @@ pub(crate) struct Cell {
 #[allow(missing_docs, reason = "the messages say it")]
 pub enum Unclear {
     #[error(transparent)]
-    Unread(Unread),
+    Unread(UnreadCause),
     #[error("is a formula that has failed: write the value itself")]
     FormulaError,
     #[error(
@@ -53,7 +53,7 @@ pub enum Unclear {
 /// Why nobody knows all that a cell says.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, thiserror::Error)]
 #[allow(missing_docs, reason = "the messages say it")]
-pub enum Unread {
+pub enum UnreadCause {
     #[error(
         "is a formula without a result: export values, or recalculate everything and then save. Merely saving may keep \
          a result of 0"
@@ -73,7 +73,7 @@ pub(super) struct DateParts {
 
 impl Unclear {
     /// Set if more is in doubt than the form of a value.
-    pub fn unread(self) -> Option<Unread> {
+    pub fn unread(self) -> Option<UnreadCause> {
         if let Self::Unread(why) = self { Some(why) } else { None }
     }
 }
@@ -113,17 +113,17 @@ impl Cell {
     }
 
     /// A cell that is not read, with what is known of it. It always has a text, so that no reader takes it for blank.
-    pub(super) fn of_unread(known: &str, why: Unread) -> Self {
+    pub(super) fn of_unread(known: &str, why: UnreadCause) -> Self {
         Self::new(filled(known).unwrap_or("#N/A"), false).with_unclear(Unclear::Unread(why))
     }
 
     /// A formula that was never calculated. Names in the formula itself can still be found.
     pub(super) fn of_formula(formula: &str) -> Self {
         let text = filled(formula).map(|formula| format!("={formula}"));
-        Self::of_unread(&text.unwrap_or_default(), Unread::NotCalculated)
+        Self::of_unread(&text.unwrap_or_default(), UnreadCause::NotCalculated)
     }
 
-    pub(crate) fn unread(&self) -> Option<Unread> {
+    pub(crate) fn unread(&self) -> Option<UnreadCause> {
         self.unclear.and_then(Unclear::unread)
     }
 

@@ -48,12 +48,12 @@ impl Styles {
 
 /// Texts that cells share, up to a size limit.
 #[derive(Default)]
-pub(super) struct Shared {
+pub(super) struct SharedStrings {
     texts: Vec<RichText>,
     bytes: usize,
 }
 
-impl Shared {
+impl SharedStrings {
     /// The memory limit for a workbook's shared texts. Australia's list has 2 MiB.
     const MAX_BYTES: usize = 64 * 1024 * 1024;
 

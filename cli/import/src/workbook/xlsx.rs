@@ -12,7 +12,7 @@ use comity_core::values::edtf::PartialDate;
 use self::cell::{Values, rich_text, strikes};
 use self::parts::Parts;
 use super::sheet::{Area, Areas, COLUMNS_MAX, Row, Rows, SheetName, TOO_MUCH_TEXT, damaged, malformed};
-use super::styles::{Shared, Styles};
+use super::styles::{SharedStrings, Styles};
 use crate::element::{Element, filled};
 use crate::error::ImportError;
 use crate::input::{Archive, Input};
@@ -190,8 +190,8 @@ impl Rows for Xlsx {
     }
 }
 
-fn shared(path: &Path, mut document: Document) -> Result<Shared, ImportError> {
-    let mut strings = Shared::default();
+fn shared(path: &Path, mut document: Document) -> Result<SharedStrings, ImportError> {
+    let mut strings = SharedStrings::default();
     while let Some(element) = document.next_element(&[])? {
         match element.name.as_str() {
             "si" if !strings.push(rich_text(&element)) => return Err(malformed(path, 1, TOO_MUCH_TEXT)),

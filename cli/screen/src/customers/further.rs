@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use comity_core::subjects::subject::CountryCode;
-use comity_import::{Unread, is_formula_error};
+use comity_import::{UnreadCause, is_formula_error};
 use comity_names::{TEXT_MAX_CHARS, is_unreadable};
 
 use super::layout::{Content, Layout, LayoutColumn};
@@ -39,9 +39,9 @@ pub(super) fn headers(layout: &Layout) -> Vec<FurtherCell> {
 pub(super) fn unread(
     layout: &Layout,
     row: &[String],
-    columns: impl Iterator<Item = (usize, Unread)>,
+    columns: impl Iterator<Item = (usize, UnreadCause)>,
 ) -> Vec<FurtherCell> {
-    let cell = |(at, why): (usize, Unread)| {
+    let cell = |(at, why): (usize, UnreadCause)| {
         FurtherCell::new(row.get(at).cloned().unwrap_or_default(), layout.column_name(at), Reading::Unread(why))
     };
     columns.filter(|(at, _)| layout.content(*at) != Content::Declared(Field::Ignore)).map(cell).collect()

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::Slug;
-use comity_import::{Format, Hints, ImportError, Progress, Stopped, Tally};
+use comity_import::{Format, Hints, ImportError, ImportStopped, Progress, Tally};
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use comity_offline::output::in_shell;
@@ -40,7 +40,7 @@ impl ListReader {
         let bar = session.output.progress_bar(format!("reading {list}"), bytes);
         let read = progress.clone();
         let reader = tokio::task::spawn_blocking(move || {
-            let mut take = |designation| sender.blocking_send(designation).map_err(|_| Stopped);
+            let mut take = |designation| sender.blocking_send(designation).map_err(|_| ImportStopped);
             comity_import::read_with(&hints, format, list, &files, &read, &mut take)
         });
         Self { designations, reader, bar, progress, files: named.join(" "), stores_nothing: String::new() }

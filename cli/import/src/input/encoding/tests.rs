@@ -83,7 +83,7 @@ proptest! {
             ("gb18030".parse().unwrap(), encoding_rs::GB18030.encode(&text).0.into_owned()),
         ] {
             let mut read = String::new();
-            Decoding::new(io::BufReader::with_capacity(size, bytes.as_slice()), encoding).read_to_string(&mut read)?;
+            DecodingReader::new(io::BufReader::with_capacity(size, bytes.as_slice()), encoding).read_to_string(&mut read)?;
             prop_assert_eq!(&read, &text);
         }
     }

@@ -3,7 +3,7 @@
 use super::styles::Styles;
 use crate::element::{Element, filled};
 use crate::text::plain_digits;
-use crate::workbook::cells::{Cell, DateParts, RichText, Run, Unclear, Unread};
+use crate::workbook::cells::{Cell, DateParts, RichText, Run, Unclear, UnreadCause};
 
 /// The elements in which texts and other elements alternate: paragraphs, headings, and what a line is made of.
 pub(super) const MIXED: &[&str] =
@@ -16,7 +16,7 @@ const BESIDE_VALUE: &str = "annotation annotation-end bookmark bookmark-start bo
 const VALUES: [&str; 5] = ["value", "string-value", "date-value", "time-value", "boolean-value"];
 
 /// What a cell shows.
-struct Shown<'a> {
+struct CellDisplay<'a> {
     styles: &'a Styles,
     runs: Vec<Run>,
     has_paragraph: bool,
@@ -25,7 +25,7 @@ struct Shown<'a> {
 
 /// `None` if it is blank.
 pub(super) fn read(cell: &Element, style: Option<&str>, styles: &Styles) -> Option<Cell> {
-    let mut content = Shown { styles, runs: Vec::new(), has_paragraph: false, has_unknown_content: false };
+    let mut content = CellDisplay { styles, runs: Vec::new(), has_paragraph: false, has_unknown_content: false };
     content.add_paragraphs(cell);
     let shown: String = content.runs.iter().map(|(text, _)| text.as_str()).collect();
     // A program that calculates nothing writes no value or 0, and nothing to show.
@@ -37,7 +37,7 @@ pub(super) fn read(cell: &Element, style: Option<&str>, styles: &Styles) -> Opti
     let is_blank = shown.trim().is_empty();
     let has_two_texts = !is_blank && !stated.split_whitespace().all(|word| shown.contains(word));
     if content.has_unknown_content || has_two_texts {
-        return Some(Cell::of_unread(&format!("{shown} {stated}"), Unread::UnknownContent));
+        return Some(Cell::of_unread(&format!("{shown} {stated}"), UnreadCause::UnknownContent));
     }
     let value = value(cell, shown.trim(), styles.date_parts(style));
     let is_invisible = is_blank && content.has_paragraph;
@@ -69,7 +69,7 @@ fn value(cell: &Element, shown: &str, date_parts: Option<DateParts>) -> Option<C
     }
 }
 
-impl Shown<'_> {
+impl CellDisplay<'_> {
     fn add_paragraphs(&mut self, around: &Element) {
         if let Some(text) = filled(around.raw_text()) {
             self.add_unknown(text.to_owned());

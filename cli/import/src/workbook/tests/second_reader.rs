@@ -8,13 +8,13 @@ use proptest::sample::Index;
 
 use super::written::{Book, SHEETS, books};
 use crate::input::Progress;
-use crate::workbook::{self, Unread};
+use crate::workbook::{self, UnreadCause};
 
 /// A sheet's name, a row and a column from 0, and a text.
 pub(super) type Placed = (String, u64, usize, String);
 
 /// All cells, and why some are not read.
-pub(super) fn read(bytes: &[u8]) -> Result<(Vec<Placed>, Vec<Unread>), String> {
+pub(super) fn read(bytes: &[u8]) -> Result<(Vec<Placed>, Vec<UnreadCause>), String> {
     let file = tempfile::NamedTempFile::new().unwrap();
     std::fs::write(&file, bytes).unwrap();
     let mut cells = Vec::new();

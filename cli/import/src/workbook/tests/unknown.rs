@@ -4,7 +4,7 @@ use super::made::{ods, place, record, stream, text, xls};
 use super::second_reader::read;
 use super::{opened, workbook};
 use crate::input::pack::zip;
-use crate::workbook::Unread::{NotCalculated, UnknownContent};
+use crate::workbook::UnreadCause::{NotCalculated, UnknownContent};
 
 const CALCULATED: &str = r#"<calcPr calcId="191029"/>"#;
 const ON_LOADING: &str = r#"<calcPr fullCalcOnLoad="1"/>"#;

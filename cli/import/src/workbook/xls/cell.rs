@@ -1,8 +1,8 @@
 //! Reads the records that are cells. Each begins with its row, its column and its style.
 
 use super::record::{CONTINUE, Pieces, Record, Text, u16_at, u32_at};
-use crate::workbook::cells::{Cell, RichText, Run, Unread};
-use crate::workbook::styles::{Shared, Styles};
+use crate::workbook::cells::{Cell, RichText, Run, UnreadCause};
+use crate::workbook::styles::{SharedStrings, Styles};
 
 pub(super) const SHARED_TEXT: u16 = 0x00FD;
 pub(super) const TEXT: u16 = 0x0204;
@@ -21,7 +21,7 @@ const BEFORE_TEXT: [u16; 4] = [0x04BC, 0x0221, 0x0236, CONTINUE];
 /// What the cells of a workbook refer to.
 #[derive(Default)]
 pub(super) struct Values {
-    pub(super) strings: Shared,
+    pub(super) strings: SharedStrings,
     pub(super) styles: Styles,
 }
 
@@ -104,7 +104,7 @@ fn number(value: f64) -> RichText {
 }
 
 fn unknown() -> RichText {
-    Cell::of_unread("", Unread::UnknownContent).into()
+    Cell::of_unread("", UnreadCause::UnknownContent).into()
 }
 
 /// The place of a font among the fonts. No font has the number 4.

@@ -1,12 +1,12 @@
 //! Reads the value of one cell, wherever in the cell it stands.
 
 use crate::element::{Element, filled};
-use crate::workbook::cells::{Cell, RichText, Run, Unread};
-use crate::workbook::styles::Shared;
+use crate::workbook::cells::{Cell, RichText, Run, UnreadCause};
+use crate::workbook::styles::SharedStrings;
 
 /// What the cells of a workbook refer to.
 pub(super) struct Values {
-    pub(super) strings: Shared,
+    pub(super) strings: SharedStrings,
     /// Whether the program that wrote it has left its formulas to the spreadsheet that opens it.
     pub(super) is_calculated_on_loading: bool,
 }
@@ -32,7 +32,7 @@ impl Values {
                 "v" if child.all_children().next().is_none() => self.typed(child.raw_text(), kind)?,
                 "is" => rich_text(child),
                 "f" | "extLst" => continue,
-                _ => Cell::of_unread(&child.all_text(), Unread::UnknownContent).into(),
+                _ => Cell::of_unread(&child.all_text(), UnreadCause::UnknownContent).into(),
             };
             match (&found, value.cell(false)) {
                 (_, None) => {}
@@ -50,7 +50,7 @@ impl Values {
         }
         let first = found.and_then(|value| value.cell(false));
         let text = format!("{} {}{others}", cell.raw_text(), first.as_ref().map_or("", Cell::text));
-        Ok(Some(Cell::of_unread(&text, Unread::UnknownContent).into()))
+        Ok(Some(Cell::of_unread(&text, UnreadCause::UnknownContent).into()))
     }
 
     /// A program that calculates nothing writes no result, an empty one, or 0.
@@ -88,7 +88,7 @@ pub(super) fn rich_text(element: &Element) -> RichText {
     let mut runs = Vec::new();
     match push_runs(element, None, &mut runs) {
         true => RichText::of(&runs),
-        false => Cell::of_unread(&element.all_text(), Unread::UnknownContent).into(),
+        false => Cell::of_unread(&element.all_text(), UnreadCause::UnknownContent).into(),
     }
 }
 
