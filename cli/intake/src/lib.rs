@@ -24,6 +24,6 @@ pub use comity_core::records::bag::PayloadFile;
 
 pub use self::delivery::Delivery;
 pub use self::error::IntakeError;
-pub use self::material::{Found, Material};
+pub use self::material::{FoundMaterial, Material};
 pub use self::new_bag::NewBag;
 pub use self::report::{Finding, Format, Problem, Report, Warning};

@@ -12,7 +12,7 @@ use crate::report::{Problem, Report, Warning};
 const INVALID_LINES_MAX: usize = 10;
 
 #[derive(Debug, Default)]
-pub(crate) struct Listed {
+pub(crate) struct ManifestEntry {
     /// The name in the manifest, if that on the disk has another Unicode form.
     pub(crate) name: Option<String>,
     pub(crate) hashes: Vec<Hash>,
@@ -31,7 +31,7 @@ pub(crate) struct Listing {
     pub(crate) folder: Folder,
     pub(crate) report: Report,
     /// By the name on the disk.
-    pub(crate) listed: HashMap<String, Listed>,
+    pub(crate) listed: HashMap<String, ManifestEntry>,
     /// The files that describe the payload.
     pub(crate) tags: BTreeSet<String>,
     /// The names that are not ASCII, by their composed form. `None` if several have it.
@@ -100,7 +100,11 @@ impl Listing {
         if name.is_some() {
             self.report.warn(Warning::OtherUnicodeForm, &on_disk);
         }
-        self.listed.entry(on_disk).or_insert_with(|| Listed { name, hashes: Vec::with_capacity(1) }).hashes.push(hash);
+        self.listed
+            .entry(on_disk)
+            .or_insert_with(|| ManifestEntry { name, hashes: Vec::with_capacity(1) })
+            .hashes
+            .push(hash);
     }
 
     /// Names the payload files that no manifest has, and warns of weak hashes.

@@ -25,7 +25,7 @@ pub struct Material {
 
 /// The result of a search, by the hashes that were wanted.
 #[derive(Debug, Default)]
-pub struct Found {
+pub struct FoundMaterial {
     pub material: BTreeMap<Hex32, Material>,
     /// Where the manifest of a delivery is, whose files are changed or missing.
     pub only_manifests: BTreeMap<Hex32, PathBuf>,
@@ -34,14 +34,14 @@ pub struct Found {
 impl Material {
     /// Looks at every file and bag below `dir`, and for other deliveries at `dir` and the folders directly in it.
     /// `wanted` has hashes, with their sizes if these are known. Only what has such a size is read.
-    pub fn find(dir: &Path, mut wanted: BTreeMap<Hex32, Option<u64>>) -> Result<Found, IntakeError> {
+    pub fn find(dir: &Path, mut wanted: BTreeMap<Hex32, Option<u64>>) -> Result<FoundMaterial, IntakeError> {
         let folder = Folder::scan(dir, &mut Report::default())?;
         let names = || folder.files.keys().map(String::as_str);
         let bags = names().filter_map(|name| name.rsplit_once('/').filter(|(_, last)| *last == DECLARATION));
         let folders = names().filter_map(|name| name.split_once('/')).chain(bags).map(|(folder, _)| folder);
         let folders: BTreeSet<&str> = folders.chain([""]).collect();
         let candidates = folders.into_iter().map(|name| (name, true)).chain(names().map(|name| (name, false)));
-        let mut found = Found::default();
+        let mut found = FoundMaterial::default();
         for (name, is_folder) in candidates {
             if wanted.is_empty() {
                 break;
