@@ -4,9 +4,9 @@ use comity_core::{RecordId, RecordKind};
 use super::CommandLine;
 use crate::input::short_ids::ShortIds;
 use crate::node::demonstration::no_demonstration;
-use crate::{Captured, Exit, Output};
+use crate::{CapturedOutput, Exit, Output};
 
-async fn comity(args: &str) -> (Exit, Captured) {
+async fn comity(args: &str) -> (Exit, CapturedOutput) {
     let (mut output, captured) = Output::captured();
     let args = std::iter::once("comity").chain(args.split_whitespace());
     (crate::run(args, &mut output, no_demonstration).await, captured)

@@ -26,7 +26,7 @@ use std::process::ExitCode;
 use clap::CommandFactory as _;
 pub use comity_offline::exit::Exit;
 pub use comity_offline::failure::Failure;
-pub use comity_offline::output::{Captured, Format, Output, in_shell};
+pub use comity_offline::output::{CapturedOutput, Format, Output, in_shell};
 
 pub use crate::node::demonstration::{DemoOptions, Demonstration, RunningDemo};
 pub use crate::node::node_process::{NODE_PROCESS, stopped};

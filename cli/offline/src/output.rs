@@ -52,7 +52,7 @@ pub struct Output {
     /// Whether what is shown only leads to a question, and is not the answer of the command.
     pub is_before_question: bool,
     repeated: RepeatedOptions,
-    working: Option<Working>,
+    working: Option<ProgressLine>,
     /// Whether the node has said that its last answer leaves out something that is damaged.
     misses_damaged: Box<dyn Fn() -> bool + Send>,
     /// The heading and the detail of each warning about an action that was printed.
@@ -62,9 +62,9 @@ pub struct Output {
 }
 
 /// A line on the terminal that shows that long work continues. Dropping it clears the line.
-struct Working(ProgressBar);
+struct ProgressLine(ProgressBar);
 
-impl Drop for Working {
+impl Drop for ProgressLine {
     fn drop(&mut self) {
         self.0.finish_and_clear();
     }
@@ -93,8 +93,8 @@ impl Output {
     }
 
     /// Output that is kept in memory and not treated as a terminal, for tests and the demonstration.
-    pub fn captured() -> (Self, Captured) {
-        let captured = Captured { out: SharedBuffer::default(), err: SharedBuffer::default() };
+    pub fn captured() -> (Self, CapturedOutput) {
+        let captured = CapturedOutput { out: SharedBuffer::default(), err: SharedBuffer::default() };
         let output = Self::new(Box::new(captured.out.clone()), Box::new(captured.err.clone()), Terminal::default());
         (output, captured)
     }
@@ -163,7 +163,7 @@ impl Output {
             let bar = ProgressBar::new_spinner().with_style(style.unwrap_or_else(|_| ProgressStyle::default_spinner()));
             bar.set_message(what);
             bar.enable_steady_tick(Duration::from_millis(200));
-            self.working = Some(Working(bar));
+            self.working = Some(ProgressLine(bar));
         }
     }
 
@@ -383,12 +383,12 @@ pub fn yaml(data: &dyn erased_serde::Serialize) -> Result<String, Failure> {
 
 /// What a command wrote, kept in memory.
 #[derive(Debug, Clone)]
-pub struct Captured {
+pub struct CapturedOutput {
     out: SharedBuffer,
     err: SharedBuffer,
 }
 
-impl Captured {
+impl CapturedOutput {
     /// What went to stdout so far.
     pub fn out(&self) -> String {
         self.out.text()

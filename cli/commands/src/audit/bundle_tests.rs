@@ -9,7 +9,7 @@ use comity_core::testing::{AccessLogOf, Federation, instant, member};
 use serde_json::Value;
 
 use crate::node::demonstration::no_demonstration;
-use crate::{Captured, Exit, Output};
+use crate::{CapturedOutput, Exit, Output};
 
 /// A folder with a genesis and bundles.
 struct Files {
@@ -28,7 +28,7 @@ impl Files {
         std::fs::write(self.folder.path().join(name), bytes).unwrap();
     }
 
-    async fn run(&self, arguments: &[&str]) -> (Exit, Captured) {
+    async fn run(&self, arguments: &[&str]) -> (Exit, CapturedOutput) {
         let (mut output, captured) = Output::captured();
         let at = |name: &str| self.folder.path().join(name).display().to_string();
         let is_file = |word: &&str| Path::new(word).extension().is_some() && !word.starts_with('-');
@@ -37,7 +37,7 @@ impl Files {
         (crate::run(state.into_iter().chain(words), &mut output, no_demonstration).await, captured)
     }
 
-    async fn verify(&self, bundle: &str, more: &[&str]) -> (Exit, Captured) {
+    async fn verify(&self, bundle: &str, more: &[&str]) -> (Exit, CapturedOutput) {
         self.run(&[["audit", "verify", bundle, "--genesis", "genesis.json"].as_slice(), more].concat()).await
     }
 

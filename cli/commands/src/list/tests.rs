@@ -4,14 +4,14 @@ use std::fs;
 
 use comity_core::testing::{Depth, Federation, History, member};
 use comity_offline::exit::Exit;
-use comity_offline::output::{Captured, Output};
+use comity_offline::output::{CapturedOutput, Output};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use crate::node::demonstration::no_demonstration;
 
 /// Runs `comity list`, with `~` for the folder.
-async fn list(home: &TempDir, options: &str) -> (Exit, Captured) {
+async fn list(home: &TempDir, options: &str) -> (Exit, CapturedOutput) {
     let line = format!("comity list {options} --genesis ~/genesis.json --state ~/state");
     let arguments = line.split(' ').map(|word| word.replace('~', home.path().to_str().unwrap()));
     let (mut output, captured) = Output::captured();

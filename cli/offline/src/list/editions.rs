@@ -23,7 +23,7 @@ pub(super) fn check_and_remember(
     folder: &VerifiedFolder,
 ) -> Result<(), Failure> {
     let index = &folder.index;
-    let found = Seen { edition: index.edition_of_files(), position: index.size };
+    let found = VerifiedEdition { edition: index.edition_of_files(), position: index.size };
     let newer = session.state_folder().and_then(|state| {
         let memory = state.join("verified-editions").join(index.federation.to_string());
         found.remember_unless_older(&memory).map_err(|error| Failure::error(format!("{}: {error}", memory.display())))
@@ -50,12 +50,12 @@ pub(super) fn check_and_remember(
 
 /// An edition of a list, verified at a position.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-struct Seen {
+struct VerifiedEdition {
     edition: u32,
     position: u64,
 }
 
-impl Seen {
+impl VerifiedEdition {
     /// Returns a newer edition that was verified at this position or before. If there is none, remembers this one.
     fn remember_unless_older(self, memory: &Path) -> io::Result<Option<Self>> {
         let mut earlier = Self::all_in(memory)?;
@@ -92,7 +92,7 @@ mod tests {
         let home = tempfile::tempdir().unwrap();
         let memory = home.path().join("memory");
         let refused_by = |edition, position| {
-            let newer = Seen { edition, position }.remember_unless_older(&memory).unwrap();
+            let newer = VerifiedEdition { edition, position }.remember_unless_older(&memory).unwrap();
             newer.map(|seen| (seen.edition, seen.position))
         };
         assert_eq!([refused_by(5, 30), refused_by(6, 10), refused_by(6, 20)], [None; 3]);

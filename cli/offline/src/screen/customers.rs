@@ -176,7 +176,7 @@ fn refusal(path: &Path, error: CustomersError) -> Failure {
 }
 
 /// What a screening leaves that has reached the end of its file.
-pub(super) type Ended = (FileSummary, Option<WrittenReceipt>);
+pub(super) type FinishedScreening = (FileSummary, Option<WrittenReceipt>);
 
 impl Customers {
     pub(super) fn propose_map(self) -> Result<String, Failure> {
@@ -215,7 +215,7 @@ impl Customers {
         bar: &ProgressBar,
         mut receipt: Option<ReceiptWriter>,
         mut take: impl FnMut(&[Answer<'_>]) -> Result<(), Failure>,
-    ) -> Result<Ended, Failure> {
+    ) -> Result<FinishedScreening, Failure> {
         let folder = receipt.as_ref().map(|it| it.folder().to_owned()).unwrap_or_default();
         let file = self.screen(screening, bar, |answers| {
             if let Some(receipt) = &mut receipt {

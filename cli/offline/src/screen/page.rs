@@ -27,7 +27,7 @@ use self::form::{ENCODING, FILE_MAX_MB, Form};
 use self::kept_reports::{KeptReport, KeptReports};
 use super::customers::{Customers, open_file};
 use super::receipts::Receipts;
-use super::routes::Served;
+use super::routes::ServedLists;
 use crate::failure::Failure;
 use crate::output::Output;
 
@@ -37,26 +37,26 @@ const HTML: &str = "report.html";
 const CSV: &str = "report.csv";
 
 struct Page {
-    served: watch::Receiver<Served>,
+    served: watch::Receiver<ServedLists>,
     receipts: Option<Receipts>,
     turns: Arc<Semaphore>,
     reports: KeptReports,
 }
 
 /// Why a form leads to no report.
-struct Refused {
+struct FormRefusal {
     problem: String,
     /// A map that is proposed for its file.
     map: Option<String>,
 }
 
-impl From<Failure> for Refused {
+impl From<Failure> for FormRefusal {
     fn from(failure: Failure) -> Self {
         Self { problem: failure.message().to_owned(), map: None }
     }
 }
 
-pub(super) fn router(served: watch::Receiver<Served>, hosts: &[String], receipts: Option<Receipts>) -> Router {
+pub(super) fn router(served: watch::Receiver<ServedLists>, hosts: &[String], receipts: Option<Receipts>) -> Router {
     let page = Page { served, receipts, turns: Arc::new(Semaphore::new(FORMS_MAX)), reports: KeptReports::default() };
     Router::new()
         .route("/", get(async |State(page): State<Arc<Page>>| page.form(None, &BTreeMap::new())).post(send))
@@ -71,7 +71,7 @@ async fn send(State(page): State<Arc<Page>>, request: Request) -> Response {
     let form = match Form::read(request).await {
         Ok(form) => form,
         Err(error) => {
-            let refused = Refused { problem: error.to_string(), map: None };
+            let refused = FormRefusal { problem: error.to_string(), map: None };
             return (error.status(), page.form(Some(&refused), &BTreeMap::new())).into_response();
         }
     };
@@ -117,7 +117,7 @@ fn forgotten() -> Response {
 }
 
 impl Page {
-    fn form(&self, refused: Option<&Refused>, typed: &BTreeMap<String, String>) -> Response {
+    fn form(&self, refused: Option<&FormRefusal>, typed: &BTreeMap<String, String>) -> Response {
         let served = self.served.borrow();
         let page = FormPage {
             problem: refused.map(|it| it.problem.as_str()),
@@ -131,7 +131,7 @@ impl Page {
         html::render(&page).map(Html).map_err(|_| StatusCode::INTERNAL_SERVER_ERROR).into_response()
     }
 
-    fn answer(&self, form: &Form) -> Result<KeptReport, Refused> {
+    fn answer(&self, form: &Form) -> Result<KeptReport, FormRefusal> {
         let Some((name, bytes)) = &form.file else {
             let one = TypedCustomer::of_form(&form.typed).map_err(Failure::usage)?;
             return Ok(self.report(Customers::One(Box::new(one.row())), one.in_words(), FileSettings::default())?);
@@ -148,20 +148,20 @@ impl Page {
         let with_name = |message: &str| message.replace(&file.path().display().to_string(), name);
         let encoding = settings.encoding.as_deref().map(str::parse).transpose().map_err(Failure::usage)?;
         if let Err(error @ ImportError::Encoding { .. }) = ensure_text(file.path(), encoding) {
-            return Err(Refused { problem: format!("{} below.", with_name(&error.to_string())), map: None });
+            return Err(FormRefusal { problem: format!("{} below.", with_name(&error.to_string())), map: None });
         }
         let refused = |failure: Failure| {
             let problem = with_name(failure.message());
             let advice = if form.map.is_some() { "correct the map or the file" } else { SPREADSHEET_ADVICE };
             let map = open(&without_map).and_then(Customers::propose_map).ok();
-            Refused { problem: format!("{problem}. Please {advice}."), map }
+            FormRefusal { problem: format!("{problem}. Please {advice}."), map }
         };
         let customers = open(&settings).and_then(Customers::ensure_names).and_then(|()| open(&settings));
         Ok(self.report(customers.map_err(refused)?, name.clone(), settings)?)
     }
 
     fn report(&self, customers: Customers, screened: String, settings: FileSettings) -> Result<KeptReport, Failure> {
-        let Served { service, max_ages, warnings, about_proof, .. } = self.served.borrow().clone();
+        let ServedLists { service, max_ages, warnings, about_proof, .. } = self.served.borrow().clone();
         let screening = service.screening();
         let mut random = [0; 32];
         getrandom::fill(&mut random).map_err(Failure::error)?;

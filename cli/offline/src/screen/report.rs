@@ -11,7 +11,7 @@ use comity_screen::{
 };
 use serde::Serialize;
 
-use super::customers::Ended;
+use super::customers::FinishedScreening;
 use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::output::{Format, Output, json_line, yaml};
@@ -46,7 +46,7 @@ struct Settings<'a> {
 
 /// What follows the customers.
 #[derive(Serialize)]
-struct Ending<'a> {
+struct ReportFooter<'a> {
     counts: Counts,
     left_out: &'a BTreeSet<LeftOut>,
     receipt: Option<String>,
@@ -136,10 +136,10 @@ impl<'a> Report<'a> {
     }
 
     /// The error in `ended` says why the screening is not complete. A hit is returned as a failure, for its exit code.
-    pub(super) fn finish(mut self, ended: Result<Ended, Failure>) -> Result<(), Failure> {
+    pub(super) fn finish(mut self, ended: Result<FinishedScreening, Failure>) -> Result<(), Failure> {
         let ((file, receipt), failure) = match ended {
             Ok(ended) => (ended, None),
-            Err(failure) => (Ended::default(), Some(failure)),
+            Err(failure) => (FinishedScreening::default(), Some(failure)),
         };
         let file = &file;
         let since = receipt.as_ref().and_then(|it| it.changes.as_ref());
@@ -153,7 +153,7 @@ impl<'a> Report<'a> {
         let last = path.as_ref().map(|path| format!("\nReceipt: {path}")).unwrap_or_default();
         let summary = format!("{}\nLists: {}.\n{OWNERS}{last}", lines.join("\n"), self.screening.lists_in_words());
         let dismissed_certain = self.tally.dismissed_certain.keys().copied().collect();
-        let ending = Ending {
+        let ending = ReportFooter {
             counts: self.tally.counts,
             left_out: &file.left_out,
             receipt: path,

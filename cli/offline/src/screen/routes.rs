@@ -18,7 +18,7 @@ use tokio::sync::watch;
 
 /// What is served at the moment.
 #[derive(Clone)]
-pub(super) struct Served {
+pub(super) struct ServedLists {
     pub(super) service: Arc<Service>,
     pub(super) max_ages: Arc<[MaxAge]>,
     pub(super) warnings: Vec<String>,
@@ -28,7 +28,7 @@ pub(super) struct Served {
     pub(super) outdated: Vec<String>,
 }
 
-impl Served {
+impl ServedLists {
     /// What keeps the lists from clearing anybody at this moment.
     pub(super) fn faults(&self) -> Vec<ListFault> {
         let now = comity_system::now();
@@ -36,17 +36,20 @@ impl Served {
     }
 }
 
-type Current = State<watch::Receiver<Served>>;
+type ServedListsState = State<watch::Receiver<ServedLists>>;
 
-pub(super) fn router(served: watch::Receiver<Served>, hosts: &[String]) -> Router {
+pub(super) fn router(served: watch::Receiver<ServedLists>, hosts: &[String]) -> Router {
     let known = |status| {
         let detail =
             "the routes are POST /match/default, and GET /entities/ID, /catalog, /algorithms, /healthz, /readyz";
         move || async move { answer(status, &json!({"detail": detail})) }
     };
     Router::new()
-        .route("/healthz", get(async |State(served): Current| status(&served.borrow(), StatusCode::OK)))
-        .route("/readyz", get(async |State(served): Current| status(&served.borrow(), StatusCode::SERVICE_UNAVAILABLE)))
+        .route("/healthz", get(async |State(served): ServedListsState| status(&served.borrow(), StatusCode::OK)))
+        .route(
+            "/readyz",
+            get(async |State(served): ServedListsState| status(&served.borrow(), StatusCode::SERVICE_UNAVAILABLE)),
+        )
         .route("/catalog", get(catalog))
         .route("/algorithms", get(async || answer(StatusCode::OK, &Service::algorithms())))
         .route("/match/{dataset}", post(matches))
@@ -76,20 +79,20 @@ pub(super) fn allowed_host(headers: &HeaderMap, hosts: &[String]) -> Option<Auth
     is_allowed.then_some(asked)
 }
 
-async fn catalog(State(served): Current) -> Response {
+async fn catalog(State(served): ServedListsState) -> Response {
     let served = served.borrow();
     answer(StatusCode::OK, &served.service.catalog(&served.outdated))
 }
 
 /// `with_faults` is the status while the lists clear nobody.
-fn status(served: &Served, with_faults: StatusCode) -> Response {
+fn status(served: &ServedLists, with_faults: StatusCode) -> Response {
     let faults = served.faults();
     let code = if faults.is_empty() { StatusCode::OK } else { with_faults };
     answer(code, &served.service.status(&served.warnings, &served.outdated, &faults))
 }
 
 async fn matches(
-    State(served): Current,
+    State(served): ServedListsState,
     Path(dataset): Path<String>,
     RawQuery(query): RawQuery,
     body: Body,
@@ -103,7 +106,7 @@ async fn matches(
     tokio::task::spawn_blocking(work).await.unwrap_or_else(|_| StatusCode::INTERNAL_SERVER_ERROR.into_response())
 }
 
-async fn entity(State(served): Current, Path(id): Path<String>, RawQuery(query): RawQuery) -> Response {
+async fn entity(State(served): ServedListsState, Path(id): Path<String>, RawQuery(query): RawQuery) -> Response {
     let query = query.unwrap_or_default();
     match served.borrow().service.entity(&id, &query) {
         Ok(Fetched::Entity(entity)) => answer(StatusCode::OK, &entity),

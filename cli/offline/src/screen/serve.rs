@@ -14,7 +14,7 @@ use super::lists::{self, ListOptions};
 use super::page;
 use super::receipts::Receipts;
 use super::report::list_advice;
-use super::routes::{Served, router};
+use super::routes::{ServedLists, router};
 use super::watched_list::{Source, WatchedList, off_thread};
 use crate::failure::Failure;
 use crate::known_voters::OlderOption;
@@ -57,7 +57,7 @@ pub(super) async fn run(
     }
     let service = index(&lists, min_score).await?;
     lists::ensure_known(max_ages, service.screening().lists())?;
-    let served = watch::Sender::new(Served {
+    let served = watch::Sender::new(ServedLists {
         service,
         max_ages: max_ages.into(),
         warnings: Vec::new(),
@@ -84,7 +84,7 @@ pub(super) async fn run(
 async fn follow(
     mut lists: Vec<WatchedList>,
     min_score: u8,
-    served: &watch::Sender<Served>,
+    served: &watch::Sender<ServedLists>,
     session: &mut Session<'_>,
 ) -> Result<(), Failure> {
     loop {
@@ -113,7 +113,7 @@ async fn index(lists: &[WatchedList], min_score: u8) -> Result<Arc<Service>, Fai
 }
 
 /// Prints the warnings that are new, and gives all to the health routes.
-fn warn(lists: &[WatchedList], served: &watch::Sender<Served>, session: &mut Session<'_>) {
+fn warn(lists: &[WatchedList], served: &watch::Sender<ServedLists>, session: &mut Session<'_>) {
     let faults = served.borrow().faults();
     let faults = faults.iter().map(|it| format!("nobody is cleared, because {}. Next: {}", it.words, list_advice(it)));
     let warnings: Vec<String> = lists.iter().flat_map(WatchedList::warnings).chain(faults).collect();

@@ -19,7 +19,7 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use crate::exit::Exit;
-use crate::output::{Captured, Output};
+use crate::output::{CapturedOutput, Output};
 
 const FOLDER: &str = "--folder ~/list --genesis ~/genesis.json --state ~/state";
 /// The history of the tests was cosigned long ago.
@@ -65,12 +65,12 @@ fn arguments(home: &TempDir, options: &str) -> Vec<String> {
     words.map(|word| word.replace('~', home.path().to_str().unwrap())).collect()
 }
 
-async fn comity(home: &TempDir, options: &str) -> (Exit, Captured) {
+async fn comity(home: &TempDir, options: &str) -> (Exit, CapturedOutput) {
     let (mut output, captured) = Output::captured();
     (crate::run(arguments(home, options), &mut output).await, captured)
 }
 
-async fn screen(home: &TempDir, customers: &str, options: &str) -> (Exit, Captured) {
+async fn screen(home: &TempDir, customers: &str, options: &str) -> (Exit, CapturedOutput) {
     fs::write(home.path().join("customers.csv"), customers).unwrap();
     comity(home, &format!("{FOLDER} {ANY_AGE} --customers ~/customers.csv {options}")).await
 }

@@ -31,14 +31,14 @@ pub(super) struct WatchedList {
     /// What was printed when its proof was checked.
     pub(super) about_proof: Vec<String>,
     /// What the last attempt to read saw, and what the last look saw.
-    tried: Seen,
-    looked: Seen,
+    tried: SourceFingerprint,
+    looked: SourceFingerprint,
     failure: Option<(String, Instant)>,
 }
 
 /// The day counts, too, because measures begin and end.
 #[derive(Clone, PartialEq, Eq)]
-struct Seen {
+struct SourceFingerprint {
     files: FileTimes,
     day: i64,
 }
@@ -90,12 +90,12 @@ impl WatchedList {
 }
 
 impl Source {
-    fn look(&self, now: Timestamp) -> Seen {
+    fn look(&self, now: Timestamp) -> SourceFingerprint {
         let files = match self {
             Self::Folder(Folder { dir, .. }, _) => vec![dir.join(INDEX), dir.join("proof.json")],
             Self::File(file) => file.files(),
         };
-        Seen { files: FileTimes::of(&files), day: now.to_jiff().as_second() / 86_400 }
+        SourceFingerprint { files: FileTimes::of(&files), day: now.to_jiff().as_second() / 86_400 }
     }
 
     /// `served` is the list in use, with its former contents. Also returns what was printed about its proof.

@@ -16,7 +16,7 @@ fn mirror(home: &TempDir, history: &History) {
     republish(home, history);
 }
 
-async fn list(home: &TempDir, options: &str) -> (Exit, Captured) {
+async fn list(home: &TempDir, options: &str) -> (Exit, CapturedOutput) {
     let any_age = if options.starts_with("verify") { " --max-age 60000" } else { "" };
     let mut arguments = arguments(home, &format!("{options}{any_age} --genesis ~/genesis.json --state ~/state"));
     arguments[1] = "list".to_owned();

@@ -6,7 +6,7 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use super::*;
 
 /// Runs a test with the address of a service, and with what the service prints.
-pub(super) async fn serving(home: &TempDir, options: &str, test: impl AsyncFnOnce(&str, &Captured)) {
+pub(super) async fn serving(home: &TempDir, options: &str, test: impl AsyncFnOnce(&str, &CapturedOutput)) {
     let (mut output, said) = Output::captured();
     let tested = async {
         let shown: Value = wait_until("the address", async || serde_json::from_str(&said.out())).await;
