@@ -7,7 +7,7 @@ use comity_core::Timestamp;
 use comity_core::text::shown_text::one_line;
 use comity_import::text::Encoding;
 use comity_names::DEFAULT_MIN_SCORE;
-use comity_publish::Proven;
+use comity_publish::ProvenList;
 use comity_screen::{List, ListFile, Screening};
 use serde::{Deserialize, Serialize};
 
@@ -55,7 +55,7 @@ pub(crate) struct RecognisedFile {
 
 pub(crate) struct Desk {
     pub(crate) overview: Overview,
-    agreed: Option<Proven>,
+    agreed: Option<ProvenList>,
     official: Vec<ListFile>,
     customers: Vec<PathBuf>,
     /// Those of the customers' files that have the columns of the map.

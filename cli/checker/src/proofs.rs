@@ -9,7 +9,7 @@ use comity_core::list::export::{Known, PublishedStatus, StartingPoint, VerifiedL
 use comity_core::members::genesis::Genesis;
 use comity_core::{Timestamp, counted};
 use comity_dossier::PROOF;
-use comity_publish::Proven;
+use comity_publish::ProvenList;
 use comity_system::fs::{self, File};
 use comity_system::gzip;
 use comity_verdict::list::{self, CheckedList};
@@ -70,11 +70,11 @@ impl Trust {
     }
 
     /// Proves a list as today's, and remembers it. `path` is its proof, or a folder with that.
-    pub(crate) fn list(&mut self, path: &Path, now: Timestamp) -> Result<(Proven, Card), Card> {
+    pub(crate) fn list(&mut self, path: &Path, now: Timestamp) -> Result<(ProvenList, Card), Card> {
         let is_folder = fs::is_dir(path);
         let file = &if is_folder { path.join(PROOF) } else { path.to_owned() };
         let bytes = unpacked(file).map_err(Refusal::unreadable(file))?;
-        let proven = Proven::after(&bytes, &self.genesis, &self.known, None)
+        let proven = ProvenList::after(&bytes, &self.genesis, &self.known, None)
             .map_err(|unproven| list::refusal(file, &self.genesis, &unproven))?;
         let verified = proven.list();
         let standing = ListStanding::of(verified, &self.known, MaxAge::default(), now);
@@ -111,7 +111,7 @@ impl Trust {
     }
 
     /// `newer` is today's list.
-    pub(crate) fn dossier(&self, path: &Path, newer: Option<&Proven>, now: Timestamp, progress: Progress) -> Card {
+    pub(crate) fn dossier(&self, path: &Path, newer: Option<&ProvenList>, now: Timestamp, progress: Progress) -> Card {
         let mut findings = Vec::new();
         let work = format!("Checking {}", path.display());
         progress(&work, None);
@@ -137,7 +137,7 @@ impl Trust {
         &self,
         path: &Path,
         received: &Received<'_>,
-        newer: Option<&Proven>,
+        newer: Option<&ProvenList>,
         now: Timestamp,
     ) -> Result<Card, Refusal> {
         let signed = received.signed(&self.genesis)?;

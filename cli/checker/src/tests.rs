@@ -8,7 +8,7 @@ use comity_core::list::export::{ListDigest, StartingPoint};
 use comity_core::members::genesis::Genesis;
 use comity_core::testing::{Depth, Federation, History, member};
 use comity_core::values::canonical;
-use comity_publish::{How, Pages, Proven, publish};
+use comity_publish::{How, Pages, ProvenList, publish};
 use tempfile::TempDir;
 
 use comity_verdict::Tone;
@@ -83,7 +83,7 @@ fn a_folder_with_a_true_proof_is_never_green_and_says_what_was_checked() {
     copy(&home, "tuesday", "data/proof.json");
     write(&home, "data/index.html", "forged");
     let genesis = Arc::new(Genesis::from_bytes(&fs::read(home.path().join("genesis")).unwrap()).unwrap());
-    let now = Proven::new(&fs::read(home.path().join("tuesday")).unwrap(), &genesis).unwrap().cosigned();
+    let now = ProvenList::new(&fs::read(home.path().join("tuesday")).unwrap(), &genesis).unwrap().cosigned();
     let card = |list: &str| {
         let paths = [list, "genesis", "start"].map(|name| home.path().join(name)).into();
         Desk::new(&GivenFiles { paths, encodings: Default::default(), compared: String::new() }, now, |_, _| ())
@@ -171,7 +171,7 @@ fn a_part_of_the_published_list_is_not_taken_for_customers() {
     folder.start_file("site/proof.json", zip::write::SimpleFileOptions::default()).unwrap();
     folder.finish().unwrap();
     let genesis = Genesis::from_bytes(&fs::read(home.path().join("genesis")).unwrap()).unwrap();
-    let proven = Proven::new(&fs::read(home.path().join("tuesday")).unwrap(), &genesis.into()).unwrap();
+    let proven = ProvenList::new(&fs::read(home.path().join("tuesday")).unwrap(), &genesis.into()).unwrap();
     publish(&home.path().join("site"), &proven, How { pages: Pages::Without, replaces_edited: false }).unwrap();
     for name in ["site/list.xlsx", "site/list.xml", "site/targets.simple.csv", "site/links.csv", "site.zip"] {
         let words = &desk(&home, &[name]).overview.files[0].words;

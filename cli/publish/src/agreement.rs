@@ -4,13 +4,13 @@ use comity_core::MemberId;
 use comity_core::list::export::PublicEntry;
 use comity_core::list::{Authority, Decided, PublishedEvent};
 
-use crate::proven::Standing;
+use crate::proven::ListedEntryState;
 
 /// The members that were present under the silence procedure and did not vote yes.
 ///
 /// INVARIANT: the newest edition never names them as agreeing. The proof has only the command by which a member took notice, so it
 /// does not show whether the member abstained later.
-pub(crate) fn not_objecting(standing: &Standing<'_>) -> Vec<MemberId> {
+pub(crate) fn not_objecting(standing: &ListedEntryState<'_>) -> Vec<MemberId> {
     standing.silent.iter().filter(|member| !standing.consents.contains(member)).copied().collect()
 }
 

@@ -13,7 +13,7 @@ use crate::index::Index;
 use crate::known::{KnownFolder, Time, modified};
 use crate::measured::sha256_of;
 use crate::pages::{PAGES, PAGES_MAX_BYTES, SitePages};
-use crate::proven::Proven;
+use crate::proven::ProvenList;
 use crate::reading::{INDEX_MAX_BYTES, first_special_file, read};
 use crate::site::Site;
 
@@ -37,7 +37,7 @@ impl OldFolder {
     /// The folder has a file that does not belong to a published list.
     pub(crate) fn read(
         dir: &Path,
-        proven: &Proven,
+        proven: &ProvenList,
         replaces_edited: bool,
         known: Option<&KnownFolder>,
         published: Option<(Index, Option<SitePages>)>,
@@ -116,7 +116,7 @@ impl OldFolder {
 }
 
 /// Reads the folder's list of pages. `None` if it has no site.
-fn pages(dir: &Path, proven: &Proven, replaces_edited: bool) -> Result<Option<SitePages>, PublishError> {
+fn pages(dir: &Path, proven: &ProvenList, replaces_edited: bool) -> Result<Option<SitePages>, PublishError> {
     let path = dir.join(PAGES);
     let bytes = match read(&path, PAGES_MAX_BYTES) {
         Ok(bytes) => bytes,

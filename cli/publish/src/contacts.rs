@@ -7,7 +7,7 @@ use comity_core::MemberId;
 use comity_core::members::contact::Contact;
 use serde::Serialize;
 
-use crate::proven::Proven;
+use crate::proven::ProvenList;
 
 #[derive(Serialize)]
 struct Row<'a> {
@@ -17,7 +17,7 @@ struct Row<'a> {
 }
 
 /// Writes one object for each member that has given an address, sorted by code.
-pub(crate) fn write(proven: &Proven, out: &mut dyn Write) -> io::Result<()> {
+pub(crate) fn write(proven: &ProvenList, out: &mut dyn Write) -> io::Result<()> {
     let rows: Vec<Row<'_>> =
         proven.contacts().iter().map(|(member, contact)| Row { member: *member, contact }).collect();
     serde_json::to_writer_pretty(&mut *out, &rows)?;

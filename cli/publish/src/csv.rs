@@ -11,7 +11,7 @@ use crate::edition::Edition;
 use crate::ftm::{day, second};
 use crate::lines::with_spaces;
 use crate::pieces::Out;
-use crate::proven::{Proven, Standing};
+use crate::proven::{ListedEntryState, ProvenList};
 
 const COLUMNS: [&str; 16] = [
     "id",
@@ -32,7 +32,7 @@ const COLUMNS: [&str; 16] = [
     "program_ids",
 ];
 
-pub(crate) fn write(proven: &Proven, out: &mut Out<'_>) -> io::Result<()> {
+pub(crate) fn write(proven: &ProvenList, out: &mut Out<'_>) -> io::Result<()> {
     let line = |[others @ .., programmes]: [String; COLUMNS.len()]| {
         let mut cells: Vec<&str> = others.iter().map(String::as_str).collect();
         if proven.edition() >= Edition::Fifth {
@@ -70,7 +70,7 @@ fn set_last_seen(rows: &mut [u8], now: &str) {
     }
 }
 
-fn cells(proven: &Proven, standing: &Standing<'_>, now: Timestamp) -> [String; COLUMNS.len()] {
+fn cells(proven: &ProvenList, standing: &ListedEntryState<'_>, now: Timestamp) -> [String; COLUMNS.len()] {
     let subject = &standing.part.subject;
     let names = subject.names.iter().filter(|name| name.kind != NameKind::Primary).map(|name| name.full.clone());
     let dates = subject.birth_dates.iter().flat_map(|date| std::iter::once(date.from).chain(date.to));

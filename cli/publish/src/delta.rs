@@ -9,7 +9,7 @@ use serde::Serialize;
 use crate::ftm::entities;
 use crate::lines::write_json;
 use crate::link_history::Links;
-use crate::proven::Proven;
+use crate::proven::ProvenList;
 
 /// An added or changed entry, with its lines of the full file: `entity`, then `adjacent`.
 #[derive(Debug, PartialEq, Serialize)]
@@ -20,7 +20,7 @@ struct Line {
 }
 
 #[derive(Debug, Serialize)]
-struct Deleted {
+struct DeleteOperation {
     op: &'static str,
     entity: DeletedEntity,
 }
@@ -48,7 +48,7 @@ pub struct Tally {
 ///
 /// # Errors
 /// Writing to `out` fails.
-pub fn write_delta(proven: &Proven, from: u64, to: u64, out: &mut dyn Write) -> io::Result<Tally> {
+pub fn write_delta(proven: &ProvenList, from: u64, to: u64, out: &mut dyn Write) -> io::Result<Tally> {
     let mut tally = Tally::default();
     let history = proven.link_history();
     let (before, after, repeated) = (history.at(from), history.at(to), history.to_repeat(from, to));
@@ -58,7 +58,11 @@ pub fn write_delta(proven: &Proven, from: u64, to: u64, out: &mut dyn Write) -> 
         let (was, is) = (proven.was_listed(&id, from), proven.was_listed(&id, to));
         if was && !is {
             tally.deleted += 1;
-            write_json(out, &Deleted { op: "DEL", entity: DeletedEntity { id: id.to_string() } }, proven.edition())?;
+            write_json(
+                out,
+                &DeleteOperation { op: "DEL", entity: DeletedEntity { id: id.to_string() } },
+                proven.edition(),
+            )?;
             continue;
         }
         let was = was && !proven.was_erased(&id, from);
@@ -76,7 +80,7 @@ pub fn write_delta(proven: &Proven, from: u64, to: u64, out: &mut dyn Write) -> 
     Ok(tally)
 }
 
-fn line(proven: &Proven, id: &EntryId, links: &Links<'_>, op: &'static str) -> Option<Line> {
+fn line(proven: &ProvenList, id: &EntryId, links: &Links<'_>, op: &'static str) -> Option<Line> {
     let standing = proven.standing(id, links.size)?;
     let mut adjacent = entities(proven, links, &standing);
     let entity = adjacent.remove(0);

@@ -10,7 +10,7 @@ use comity_core::text::csv::{guarded, row};
 
 use crate::lines::with_spaces;
 use crate::link_history::{Links, Target};
-use crate::proven::{Proven, Standing};
+use crate::proven::{ListedEntryState, ProvenList};
 
 const COLUMNS: [&str; 10] = [
     "source_id",
@@ -35,7 +35,7 @@ pub(crate) struct Edge<'a> {
 }
 
 /// Without links to annulled entries, and to the entry itself.
-pub(crate) fn of<'a>(proven: &Proven, links: &Links<'_>, standing: &'a Standing<'_>) -> Vec<Edge<'a>> {
+pub(crate) fn of<'a>(proven: &ProvenList, links: &Links<'_>, standing: &'a ListedEntryState<'_>) -> Vec<Edge<'a>> {
     let (own, subject) = (standing.id.to_string(), &standing.part.subject);
     let edge = |(number, link): (usize, &'a Link)| {
         let target = links.target(link)?;
@@ -59,7 +59,7 @@ pub(crate) fn of<'a>(proven: &Proven, links: &Links<'_>, standing: &'a Standing<
     (1..).zip(&subject.links).filter_map(edge).collect()
 }
 
-pub(crate) fn write_csv(proven: &Proven, out: &mut dyn Write) -> io::Result<()> {
+pub(crate) fn write_csv(proven: &ProvenList, out: &mut dyn Write) -> io::Result<()> {
     let has_dates = proven.list().list.rules_version() >= DocumentVersion::FOURTH.needs_rules();
     let width = COLUMNS.len() - if has_dates { 0 } else { 2 };
     // Without a byte order mark, Excel does not read UTF-8.

@@ -4,13 +4,13 @@ use std::io::{self, Write};
 
 use comity_core::list::{Authority, EntryId, Publication, PublishedEvent};
 
-use crate::proven::Proven;
+use crate::proven::ProvenList;
 use crate::xml::Elements;
 
 /// The feed has at most this many changes, the newest ones.
 const MAX_CHANGES: usize = 100;
 
-pub(crate) fn write(proven: &Proven, out: &mut dyn Write) -> io::Result<()> {
+pub(crate) fn write(proven: &ProvenList, out: &mut dyn Write) -> io::Result<()> {
     let feed = format!("urn:comity:{}", proven.genesis().federation());
     let mut xml = Elements::begin(out, proven.edition(), "feed", &[("xmlns", "http://www.w3.org/2005/Atom")])?;
     xml.text("id", &[], &feed)?;
@@ -32,7 +32,7 @@ pub(crate) fn write(proven: &Proven, out: &mut dyn Write) -> io::Result<()> {
 }
 
 /// Describes a publication in one sentence. `None` if it does not change the list.
-fn title(proven: &Proven, leaf: u64, publication: &Publication) -> Option<String> {
+fn title(proven: &ProvenList, leaf: u64, publication: &Publication) -> Option<String> {
     let named = |id: &EntryId| match proven.name_of(id) {
         Some(name) => format!("{id} ({name})"),
         None => id.to_string(),

@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use crate::delta::{Tally, write_delta};
 use crate::edition::Edition;
 use crate::pieces::{Out, Pieces};
-use crate::proven::Proven;
+use crate::proven::ProvenList;
 use crate::{contacts, csv, edges, feed, ftm, names, xlsx, xml};
 
 /// The file that lists all other files.
@@ -17,43 +17,48 @@ pub(crate) const PROOF: &str = "proof.json";
 pub(crate) const CONTACTS: &str = "contacts.json";
 
 /// A file that is derived from the proof alone.
-pub(crate) struct Rendered {
+pub(crate) struct DerivedFile {
     pub(crate) name: &'static str,
     pub(crate) title: &'static str,
     pub(crate) media_type: &'static str,
-    pub(crate) write: fn(&Proven, &mut Out<'_>) -> io::Result<()>,
+    pub(crate) write: fn(&ProvenList, &mut Out<'_>) -> io::Result<()>,
 }
 
 /// The files that every folder has, except the index and the deltas.
-const FILES: &[Rendered] = &[
-    Rendered {
+const FILES: &[DerivedFile] = &[
+    DerivedFile {
         name: PROOF,
         title: "The list's proof: every publication, the signed commands that it stands on, and the cosigned checkpoint",
         media_type: "application/json",
         write: |proven, out| out.write_all(proven.proof()),
     },
-    Rendered {
+    DerivedFile {
         name: "entities.ftm.json",
         title: "FollowTheMoney entities, one a line",
         media_type: "application/json+ftm",
         write: ftm::write,
     },
-    Rendered { name: "targets.simple.csv", title: "One row for each entry", media_type: "text/csv", write: csv::write },
-    Rendered { name: "names.txt", title: "Every name, one a line", media_type: "text/plain", write: names::write },
-    Rendered { name: "list.xml", title: "The whole list as XML", media_type: "application/xml", write: xml::write },
-    Rendered {
+    DerivedFile {
+        name: "targets.simple.csv",
+        title: "One row for each entry",
+        media_type: "text/csv",
+        write: csv::write,
+    },
+    DerivedFile { name: "names.txt", title: "Every name, one a line", media_type: "text/plain", write: names::write },
+    DerivedFile { name: "list.xml", title: "The whole list as XML", media_type: "application/xml", write: xml::write },
+    DerivedFile {
         name: "list.xsd",
         title: "The schema of list.xml",
         media_type: "application/xml",
         write: |proven, out| out.write_all(xml::schema(proven.edition()).as_bytes()),
     },
-    Rendered {
+    DerivedFile {
         name: "list.xlsx",
         title: "The whole list for people, as a workbook",
         media_type: "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet",
         write: xlsx::write,
     },
-    Rendered {
+    DerivedFile {
         name: "feed.atom",
         title: "What changed last, as a feed",
         media_type: "application/atom+xml",
@@ -61,14 +66,14 @@ const FILES: &[Rendered] = &[
     },
 ];
 
-static LINKS_FILE: Rendered = Rendered {
+static LINKS_FILE: DerivedFile = DerivedFile {
     name: "links.csv",
     title: "One row for each link",
     media_type: "text/csv",
     write: |proven, out| edges::write_csv(proven, out),
 };
 
-static CONTACTS_FILE: Rendered = Rendered {
+static CONTACTS_FILE: DerivedFile = DerivedFile {
     name: CONTACTS,
     title: "Where the public writes to each member",
     media_type: "application/json",
@@ -77,13 +82,13 @@ static CONTACTS_FILE: Rendered = Rendered {
 
 /// A file that the index names: one about the whole list, or the delta of that number between two positions.
 pub(crate) enum Part {
-    File(&'static Rendered),
+    File(&'static DerivedFile),
     Delta(usize, (u64, u64)),
 }
 
 impl Part {
     /// Every file of a folder that has published these positions of a list.
-    pub(crate) fn all(proven: &Proven, positions: &[u64]) -> Vec<Self> {
+    pub(crate) fn all(proven: &ProvenList, positions: &[u64]) -> Vec<Self> {
         // From the empty list to the first position, from there to the second, and so on.
         let from = std::iter::once(0).chain(positions.iter().copied());
         let deltas = (1..).zip(from.zip(positions.iter().copied())).map(|(number, span)| Self::Delta(number, span));
@@ -100,7 +105,7 @@ impl Part {
     }
 
     /// Writes the file, and returns the counts if it is a delta. Unchanged pieces are copied.
-    pub(crate) fn write(&self, proven: &Proven, pieces: &Pieces<'_>, out: &mut dyn Write) -> io::Result<Tally> {
+    pub(crate) fn write(&self, proven: &ProvenList, pieces: &Pieces<'_>, out: &mut dyn Write) -> io::Result<Tally> {
         match self {
             Self::File(file) => {
                 pieces.write(file.name, out, |out| (file.write)(proven, out)).map(|()| Tally::default())

@@ -17,8 +17,8 @@ use crate::known::{KnownFolder, folders_of};
 use crate::pages::SitePages;
 use crate::part::{self, Part};
 use crate::pieces::{Pieces, ReusableFolder};
-use crate::proven::Proven;
-use crate::replaced::{Prepared, Replaced};
+use crate::proven::ProvenList;
+use crate::replaced::{PublicationCache, ReplacedFolder};
 use crate::site::Since;
 use crate::writer::Writer;
 
@@ -54,17 +54,17 @@ impl Pages {
 
 /// The result of a publication.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Published {
+pub struct PublishResult {
     pub index: Index,
     /// How many files the site has.
     pub pages: usize,
     /// The parts that were made again instead of copied from the previous folder.
-    pub made: Made,
+    pub made: RenderCounts,
 }
 
 /// How many parts of a folder were made again.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct Made {
+pub struct RenderCounts {
     /// Files of the site.
     pub pages: usize,
     /// Pieces of the files that hold the whole list, each of a hundred entries at most.
@@ -76,8 +76,8 @@ pub struct Made {
 ///
 /// # Errors
 /// Nothing was published.
-pub fn publish(dir: &Path, proven: &Proven, how: How) -> Result<Published, PublishError> {
-    replace(dir, proven, how, &mut Prepared::default()).map(|(published, _)| published)
+pub fn publish(dir: &Path, proven: &ProvenList, how: How) -> Result<PublishResult, PublishError> {
+    replace(dir, proven, how, &mut PublicationCache::default()).map(|(published, _)| published)
 }
 
 /// Like [`publish`]. If nobody changed the folder since this machine published it, unchanged parts are neither made nor read again. Also
@@ -87,21 +87,22 @@ pub fn publish(dir: &Path, proven: &Proven, how: How) -> Result<Published, Publi
 /// Nothing was published.
 pub fn publish_after(
     dir: &Path,
-    proven: &Proven,
+    proven: &ProvenList,
     how: How,
     known: Option<KnownFolder>,
-) -> Result<(Published, Option<KnownFolder>), PublishError> {
-    let (published, replaced) = replace(dir, proven, how, &mut Prepared { known, ..Prepared::default() })?;
+) -> Result<(PublishResult, Option<KnownFolder>), PublishError> {
+    let (published, replaced) =
+        replace(dir, proven, how, &mut PublicationCache { known, ..PublicationCache::default() })?;
     Ok((published, replaced.into_known()))
 }
 
 /// Writes the new folder and puts it in place. The caller must still remove or reuse the temporary folder.
 pub(crate) fn replace(
     dir: &Path,
-    proven: &Proven,
+    proven: &ProvenList,
     how: How,
-    ready: &mut Prepared,
-) -> Result<(Published, Replaced), PublishError> {
+    ready: &mut PublicationCache,
+) -> Result<(PublishResult, ReplacedFolder), PublishError> {
     // The folder itself is exchanged, not a link to it.
     let dir = if dir.exists() {
         fs::canonicalize(dir).map_err(at(dir))?
@@ -175,13 +176,13 @@ pub(crate) fn replace(
         None => exchange::create(&dir, part.path())?,
     }
     locked.sync_all().map_err(at(parent))?;
-    let made = Made { pages: pages_made, pieces: pieces_made };
-    let published = Published { index: index.clone(), pages: pages.as_ref().map_or(0, SitePages::len), made };
-    Ok((published, Replaced { part, locked, dir, index, pages, before, pieces }))
+    let made = RenderCounts { pages: pages_made, pieces: pieces_made };
+    let published = PublishResult { index: index.clone(), pages: pages.as_ref().map_or(0, SitePages::len), made };
+    Ok((published, ReplacedFolder { part, locked, dir, index, pages, before, pieces }))
 }
 
 /// The positions that the folder will have published: those before, and this one.
-fn positions(dir: &Path, before: Option<&Index>, proven: &Proven) -> Result<Vec<u64>, PublishError> {
+fn positions(dir: &Path, before: Option<&Index>, proven: &ProvenList) -> Result<Vec<u64>, PublishError> {
     let size = proven.list().size;
     let Some(before) = before else { return Ok(vec![size]) };
     let expected = proven.genesis().federation();

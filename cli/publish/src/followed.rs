@@ -8,17 +8,17 @@ use comity_core::list::export::{CheckedBefore, Known, UnprovenExport};
 use comity_core::members::genesis::Genesis;
 
 use crate::error::PublishError;
-use crate::folder::{How, Published, replace};
+use crate::folder::{How, PublishResult, replace};
 use crate::known::KnownFolder;
-use crate::proven::Proven;
-use crate::replaced::Prepared;
+use crate::proven::ProvenList;
+use crate::replaced::PublicationCache;
 
 /// A growing list that is verified repeatedly. It stays in memory, so that only new publications are read.
 #[derive(Debug)]
 pub struct FollowedList {
     genesis: Arc<Genesis>,
     known: Known,
-    proven: Option<Proven>,
+    proven: Option<ProvenList>,
     /// The part of the list that was already verified, if known.
     checked: Option<CheckedBefore>,
 }
@@ -38,9 +38,10 @@ impl FollowedList {
     ///
     /// # Errors
     /// The export is not valid.
-    pub fn prove(&mut self, export: Vec<u8>) -> Result<&Proven, UnprovenExport> {
+    pub fn prove(&mut self, export: Vec<u8>) -> Result<&ProvenList, UnprovenExport> {
         let checked = self.checked().cloned();
-        let from_its_beginning = |export: &[u8]| Proven::after(export, &self.genesis, &self.known, checked.as_ref());
+        let from_its_beginning =
+            |export: &[u8]| ProvenList::after(export, &self.genesis, &self.known, checked.as_ref());
         let proven = match self.proven.take() {
             None => from_its_beginning(&export),
             Some(proven) => match proven.newer(export) {
@@ -58,7 +59,7 @@ impl FollowedList {
     /// The verified state, to be saved for the next run. This takes a moment, so call it after publishing.
     pub fn checked(&mut self) -> Option<&CheckedBefore> {
         if self.checked.is_none() {
-            self.checked = self.proven.as_ref().map(Proven::checked);
+            self.checked = self.proven.as_ref().map(ProvenList::checked);
         }
         self.checked.as_ref()
     }
@@ -68,22 +69,22 @@ impl FollowedList {
 #[derive(Debug)]
 pub struct FollowedFolder {
     dir: PathBuf,
-    ready: Prepared,
+    ready: PublicationCache,
     /// Prepares the next publication in the background.
-    preparing: Option<JoinHandle<Prepared>>,
+    preparing: Option<JoinHandle<PublicationCache>>,
 }
 
 impl FollowedFolder {
     /// `known` is the state of the folder when this machine last published it.
     pub fn new(dir: &Path, known: Option<KnownFolder>) -> Self {
-        Self { dir: dir.to_owned(), ready: Prepared { known, ..Prepared::default() }, preparing: None }
+        Self { dir: dir.to_owned(), ready: PublicationCache { known, ..PublicationCache::default() }, preparing: None }
     }
 
     /// As [`crate::publish_after`].
     ///
     /// # Errors
     /// Nothing was published.
-    pub fn publish(&mut self, proven: &Proven, how: How) -> Result<Published, PublishError> {
+    pub fn publish(&mut self, proven: &ProvenList, how: How) -> Result<PublishResult, PublishError> {
         self.prepare();
         let (published, replaced) = replace(&self.dir, proven, how, &mut self.ready)?;
         self.preparing = Some(thread::spawn(move || replaced.into_prepared()));

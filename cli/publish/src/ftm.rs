@@ -11,9 +11,9 @@ use crate::edition::Edition;
 use crate::lines::write_json;
 use crate::link_history::Links;
 use crate::pieces::Out;
-use crate::proven::{Proven, Standing};
+use crate::proven::{ListedEntryState, ProvenList};
 
-pub(crate) fn write(proven: &Proven, out: &mut Out<'_>) -> io::Result<()> {
+pub(crate) fn write(proven: &ProvenList, out: &mut Out<'_>) -> io::Result<()> {
     let links = proven.link_history().at(proven.list().size);
     out.entries(&proven.entries(), |entry, text| {
         let Some(standing) = proven.now(entry) else { return Ok(()) };
@@ -22,7 +22,7 @@ pub(crate) fn write(proven: &Proven, out: &mut Out<'_>) -> io::Result<()> {
 }
 
 /// All entities of one entry, the subject's own first.
-pub(crate) fn entities(proven: &Proven, links: &Links<'_>, standing: &Standing<'_>) -> Vec<Entity> {
+pub(crate) fn entities(proven: &ProvenList, links: &Links<'_>, standing: &ListedEntryState<'_>) -> Vec<Entity> {
     let id = standing.id.to_string();
     let (agreeing, others, forged) = if standing.edition >= Edition::Sixth {
         (standing.consents.to_vec(), not_objecting(standing), ForgedDocuments::Marked)

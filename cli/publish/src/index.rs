@@ -15,8 +15,8 @@ use serde::{Deserialize, Serialize};
 use crate::delta::Tally;
 use crate::edition::Edition;
 use crate::files::{INDEX, Part};
-use crate::measured::Written;
-use crate::proven::Proven;
+use crate::measured::SizeAndHash;
+use crate::proven::ProvenList;
 
 /// How many files are written in parallel, so that one is made while another waits for the disk.
 const FILES_AT_A_TIME: usize = 6;
@@ -129,14 +129,14 @@ impl Index {
 
     /// Makes the index of a folder that has published these positions. `handle` writes each file, or compares it with the existing one.
     pub(crate) fn make<E: Send>(
-        proven: &Proven,
+        proven: &ProvenList,
         positions: &[u64],
-        handle: impl Fn(&Part) -> Result<(Tally, Written), E> + Sync,
+        handle: impl Fn(&Part) -> Result<(Tally, SizeAndHash), E> + Sync,
     ) -> Result<Self, E> {
         let parts = Part::all(proven, positions);
         let (mut files, mut deltas) = (Vec::new(), Vec::new());
         for (part, (tally, written)) in parts.iter().zip(on_threads(FILES_AT_A_TIME, &parts, handle)?) {
-            let (name, Written { size, sha256 }) = (part.name(), written);
+            let (name, SizeAndHash { size, sha256 }) = (part.name(), written);
             match part {
                 Part::File(file) => {
                     let (title, media_type) = (file.title.to_owned(), file.media_type.to_owned());
@@ -167,11 +167,12 @@ impl Index {
 
     /// Recovers the federation and the published positions from a damaged index. The rest comes from `proven`, without sizes and hashes.
     /// `None` if one of these lines cannot be read.
-    pub(crate) fn from_readable_lines(bytes: &[u8], proven: &Proven) -> Option<Self> {
+    pub(crate) fn from_readable_lines(bytes: &[u8], proven: &ProvenList) -> Option<Self> {
         let text = String::from_utf8_lossy(bytes);
         let values = |name| readable_values(&text, name);
         let positions: Vec<u64> = values("      \"to\":").map(|to| to.parse().ok()).collect::<Option<_>>()?;
-        let unknown = |_: &Part| Ok::<_, Infallible>((Tally::default(), Written { size: 0, sha256: Hex32([0; 32]) }));
+        let unknown =
+            |_: &Part| Ok::<_, Infallible>((Tally::default(), SizeAndHash { size: 0, sha256: Hex32([0; 32]) }));
         let Ok(named) = Self::make(proven, &positions, unknown);
         let index = Self {
             federation: values("  \"federation\":").next()?.parse().ok()?,
@@ -210,7 +211,7 @@ fn readable_values<'a>(index: &'a str, name: &'a str) -> impl Iterator<Item = &'
 }
 
 impl Counts {
-    pub(crate) fn of(proven: &Proven) -> Self {
+    pub(crate) fn of(proven: &ProvenList) -> Self {
         let mut counts = Self::default();
         let now = proven.list().list.list_time();
         for standing in proven.listed() {

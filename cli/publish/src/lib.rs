@@ -69,13 +69,13 @@ pub use self::error::PublishError;
 pub use self::files::INDEX;
 pub use self::index::{Counts, Delta, Index, IndexedFile};
 pub use self::pages::InvalidPages;
-pub use self::proven::Proven;
+pub use self::proven::ProvenList;
 pub use self::site::duty;
 pub use self::text_workbook::{TextSheet, text_workbook};
 pub use self::workbook::CELL_MAX_UNITS;
 #[cfg(unix)]
 pub use self::{
-    folder::{How, Made, Pages, Published, publish, publish_after},
+    folder::{How, Pages, PublishResult, RenderCounts, publish, publish_after},
     followed::{FollowedFolder, FollowedList},
     known::KnownFolder,
     part::stable_path,

@@ -12,36 +12,36 @@ pub(crate) const PIECE_BYTES: usize = 64 * 1024;
 
 /// How many bytes were written, and their SHA-256.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Written {
+pub(crate) struct SizeAndHash {
     pub(crate) size: u64,
     pub(crate) sha256: Hex32,
 }
 
 /// The SHA-256 of an existing file.
 pub(crate) fn sha256_of(path: &Path) -> io::Result<Hex32> {
-    let mut measured = Measured::new(io::sink());
+    let mut measured = HashingWriter::new(io::sink());
     io::copy(&mut File::open(path)?, &mut measured)?;
     Ok(measured.finish().sha256)
 }
 
 /// A writer that counts and hashes its bytes.
-pub(crate) struct Measured<W> {
+pub(crate) struct HashingWriter<W> {
     pub(crate) inner: W,
     hash: Sha256,
     pub(crate) size: u64,
 }
 
-impl<W: Write> Measured<W> {
+impl<W: Write> HashingWriter<W> {
     pub(crate) fn new(inner: W) -> Self {
         Self { inner, hash: Sha256::new(), size: 0 }
     }
 
-    pub(crate) fn finish(self) -> Written {
-        Written { size: self.size, sha256: Hex32(self.hash.finalize().into()) }
+    pub(crate) fn finish(self) -> SizeAndHash {
+        SizeAndHash { size: self.size, sha256: Hex32(self.hash.finalize().into()) }
     }
 }
 
-impl<W: Write> Write for Measured<W> {
+impl<W: Write> Write for HashingWriter<W> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         let written = self.inner.write(bytes)?;
         self.hash.update(bytes.get(..written).unwrap_or_default());

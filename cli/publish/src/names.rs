@@ -5,9 +5,9 @@ use std::io::{self, Write as _};
 
 use crate::lines::with_spaces;
 use crate::pieces::Out;
-use crate::proven::Proven;
+use crate::proven::ProvenList;
 
-pub(crate) fn write(proven: &Proven, out: &mut Out<'_>) -> io::Result<()> {
+pub(crate) fn write(proven: &ProvenList, out: &mut Out<'_>) -> io::Result<()> {
     out.entries(&proven.entries(), |entry, text| {
         let Some(standing) = proven.now(entry) else { return Ok(()) };
         let mut written = BTreeSet::new();

@@ -11,7 +11,7 @@ use comity_system::parallel::map_in_parallel;
 
 use crate::edition::Edition;
 use crate::pieces::Pieces;
-use crate::proven::Proven;
+use crate::proven::ProvenList;
 use crate::site::{Since, Site};
 
 /// The file that lists the files of the site.
@@ -58,7 +58,7 @@ impl SitePages {
     /// Makes every file of the site. `handle` writes it, or compares it with the existing one. It gets `None` for an unchanged file.
     /// `before` has the pages of an earlier position, and what may have changed since.
     pub(crate) fn make<E: Send + From<askama::Error>>(
-        proven: &Proven,
+        proven: &ProvenList,
         before: Option<(&Self, &Since)>,
         pieces: &Pieces<'_>,
         handle: impl Fn(&str, Option<&[u8]>, Hex32) -> Result<(), E> + Sync,

@@ -23,7 +23,7 @@ use crate::newer::NewerExport;
 
 /// A list export that was verified against the genesis. All published files are made from it.
 #[derive(Debug)]
-pub struct Proven {
+pub struct ProvenList {
     export: ListExport,
     bytes: Vec<u8>,
     log: MerkleLog,
@@ -35,7 +35,7 @@ pub struct Proven {
 
 /// The state of a listed entry at some position.
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) struct Standing<'a> {
+pub(crate) struct ListedEntryState<'a> {
     pub(crate) id: &'a EntryId,
     /// Its text, as this edition has it.
     pub(crate) part: Cow<'a, PublicPart>,
@@ -55,14 +55,14 @@ pub(crate) struct Standing<'a> {
     pub(crate) edition: Edition,
 }
 
-impl Standing<'_> {
+impl ListedEntryState<'_> {
     /// The measures that are in force at an instant.
     pub(crate) fn in_force(&self, at: Timestamp) -> impl Iterator<Item = &MemberMeasure<'_>> {
         self.measures.iter().filter(move |measure| self.edition.is_in_force(measure, at))
     }
 }
 
-impl Proven {
+impl ProvenList {
     /// Verifies an export with the genesis alone.
     ///
     /// # Errors
@@ -207,7 +207,7 @@ impl Proven {
     }
 
     /// The entries that are on the list, by number.
-    pub(crate) fn listed(&self) -> impl Iterator<Item = Standing<'_>> {
+    pub(crate) fn listed(&self) -> impl Iterator<Item = ListedEntryState<'_>> {
         self.list.list.entries().filter_map(|entry| self.now(entry))
     }
 
@@ -233,9 +233,9 @@ impl Proven {
     }
 
     /// The present state of an entry. `None` if it is not on the list.
-    pub(crate) fn now<'a>(&self, entry: &'a PublicEntry) -> Option<Standing<'a>> {
+    pub(crate) fn now<'a>(&self, entry: &'a PublicEntry) -> Option<ListedEntryState<'a>> {
         let text = entry.whole_text().filter(|_| entry.status == PublishedStatus::Listed)?;
-        Some(Standing {
+        Some(ListedEntryState {
             id: &entry.id,
             part: self.edition.part_of(text),
             measures: entry.measures.iter().map(|(member, measure, ended)| (*member, measure, *ended)).collect(),
@@ -282,7 +282,7 @@ impl Proven {
 
     /// The state of an entry at this size of the log. `None` if it was not listed then, or was annulled since, because its texts are
     /// erased. The time depends only on the length of the entry's own history.
-    pub(crate) fn standing(&self, id: &EntryId, size: u64) -> Option<Standing<'_>> {
+    pub(crate) fn standing(&self, id: &EntryId, size: u64) -> Option<ListedEntryState<'_>> {
         let entry = self.list.list.get(id)?;
         if size >= self.list.size {
             return self.now(entry);
@@ -292,7 +292,7 @@ impl Proven {
         }
         let changed = changes(entry, size).last().map_or(entry.list_time, |(_, last)| last.list_time);
         let text = self.whole_text_at(entry, size)?;
-        Some(Standing {
+        Some(ListedEntryState {
             id: &entry.id,
             part: Cow::Owned(self.edition.part_of(&text).into_owned()),
             measures: self.measures_at(id, size),

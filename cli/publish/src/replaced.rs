@@ -13,7 +13,7 @@ use crate::second_folder::SecondFolder;
 
 /// Data prepared for the next publication. It only saves time.
 #[derive(Debug, Default)]
-pub(crate) struct Prepared {
+pub(crate) struct PublicationCache {
     /// The folder as this machine published it.
     pub(crate) known: Option<KnownFolder>,
     /// The contents of its index and its list of pages.
@@ -21,7 +21,7 @@ pub(crate) struct Prepared {
     pub(crate) second_folder: Option<SecondFolder>,
 }
 
-impl Prepared {
+impl PublicationCache {
     /// Removes the second folder. This changes the times of the linked files, so the folder's state is read again.
     pub(crate) fn remove_second_folder(self, dir: &Path) -> Option<KnownFolder> {
         let Self { known, published, second_folder } = self;
@@ -35,7 +35,7 @@ impl Prepared {
 
 /// A folder that was replaced.
 #[derive(Debug)]
-pub(crate) struct Replaced {
+pub(crate) struct ReplacedFolder {
     /// The temporary folder, with links to the published files. It does not exist after a new folder was published.
     pub(crate) part: Part,
     /// INVARIANT: while this is locked, nobody else publishes in the same parent folder. It is unlocked after the temporary folder is removed.
@@ -47,7 +47,7 @@ pub(crate) struct Replaced {
     pub(crate) pieces: PiecesOfFiles,
 }
 
-impl Replaced {
+impl ReplacedFolder {
     /// Removes the temporary folder, and returns the state of the published one.
     pub(crate) fn into_known(self) -> Option<KnownFolder> {
         let Self { part, locked, dir, index, pages, before, pieces } = self;
@@ -58,7 +58,7 @@ impl Replaced {
     }
 
     /// Keeps a folder beside the new one that has the same pages, for the next publication.
-    pub(crate) fn into_prepared(self) -> Prepared {
+    pub(crate) fn into_prepared(self) -> PublicationCache {
         let Self { part, locked, dir, index, pages, before, pieces } = self;
         let second_folder = match &pages {
             Some(pages) if part.path().exists() => SecondFolder::after(part, pages).ok(),
@@ -75,7 +75,7 @@ impl Replaced {
         // Linking a file into the second folder changes its times.
         let known = KnownFolder::now(&dir, &index, pages.as_ref(), written_before(before.as_ref()), pieces);
         drop(locked);
-        Prepared { known: known.ok().flatten(), published: Some((index, pages)), second_folder }
+        PublicationCache { known: known.ok().flatten(), published: Some((index, pages)), second_folder }
     }
 }
 

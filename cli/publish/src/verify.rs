@@ -16,10 +16,10 @@ use serde::Deserialize;
 use crate::edition::Edition;
 use crate::files::{INDEX, PROOF};
 use crate::index::Index;
-use crate::measured::{Measured, PIECE_BYTES, Written, sha256_of};
+use crate::measured::{HashingWriter, PIECE_BYTES, SizeAndHash, sha256_of};
 use crate::pages::{InvalidPages, PAGES, PAGES_MAX_BYTES, SitePages};
 use crate::pieces::Pieces;
-use crate::proven::Proven;
+use crate::proven::ProvenList;
 use crate::reading::{INDEX_MAX_BYTES, first_special_file, read};
 use crate::site::Site;
 
@@ -91,7 +91,7 @@ pub enum UnprovenFolder {
 /// The contents of a verified folder.
 #[derive(Debug)]
 pub struct VerifiedFolder {
-    pub proven: Proven,
+    pub proven: ProvenList,
     pub index: Index,
     /// The number of files in the folder's site.
     pub pages: usize,
@@ -138,12 +138,12 @@ pub fn verify(dir: &Path, genesis: &Arc<Genesis>, known: &Known) -> Result<Verif
 ///
 /// # Errors
 /// It cannot be read, or is not proven.
-pub fn verify_proof(dir: &Path, genesis: &Arc<Genesis>, known: &Known) -> Result<Proven, UnprovenFolder> {
+pub fn verify_proof(dir: &Path, genesis: &Arc<Genesis>, known: &Known) -> Result<ProvenList, UnprovenFolder> {
     let failed = |source| UnprovenFolder::Io { file: dir.display().to_string(), source };
     if let Some(file) = first_special_file(dir).map_err(failed)? {
         return Err(UnprovenFolder::SpecialFile(file.display().to_string()));
     }
-    Ok(Proven::after(&read_in(dir, PROOF, PROOF_MAX_BYTES)?, genesis, known, None)?)
+    Ok(ProvenList::after(&read_in(dir, PROOF, PROOF_MAX_BYTES)?, genesis, known, None)?)
 }
 
 fn read_in(dir: &Path, file: &str, max_bytes: u64) -> Result<Vec<u8>, UnprovenFolder> {
@@ -165,7 +165,7 @@ fn edition_of(index: &[u8]) -> Result<Edition, UnprovenFolder> {
 }
 
 /// Compares the site with the pages made from the proof, or that of another version with its own list of pages.
-fn verify_pages(dir: &Path, proven: &Proven, edition: u32) -> Result<SitePages, UnprovenFolder> {
+fn verify_pages(dir: &Path, proven: &ProvenList, edition: u32) -> Result<SitePages, UnprovenFolder> {
     let io = |source| UnprovenFolder::Io { file: PAGES.to_owned(), source };
     let bytes = read(&dir.join(PAGES), PAGES_MAX_BYTES).map_err(io)?;
     let listed = SitePages::from_bytes(&bytes)?;
@@ -213,10 +213,10 @@ fn compare<T>(
     dir: &Path,
     name: &str,
     write: impl FnOnce(&mut dyn Write) -> io::Result<T>,
-) -> Result<(T, Written), UnprovenFolder> {
+) -> Result<(T, SizeAndHash), UnprovenFolder> {
     let failed = |source| UnprovenFolder::Io { file: name.to_owned(), source };
     let file = File::open(dir.join(name)).map_err(failed)?;
-    let expected = Measured::new(Expected { file, read: Vec::new(), same: 0, differs: false });
+    let expected = HashingWriter::new(ComparingWriter { file, read: Vec::new(), same: 0, differs: false });
     let mut out = BufWriter::with_capacity(PIECE_BYTES, expected);
     let result = write(&mut out).and_then(|value| out.flush().map(|()| value));
     // Drop the buffer: its bytes come after the difference.
@@ -229,7 +229,7 @@ fn compare<T>(
 }
 
 /// A writer that compares its input with a file, and stops at the first difference.
-struct Expected {
+struct ComparingWriter {
     file: File,
     read: Vec<u8>,
     /// How many bytes were as expected.
@@ -237,7 +237,7 @@ struct Expected {
     differs: bool,
 }
 
-impl Expected {
+impl ComparingWriter {
     /// The line of the first byte that was not as expected, from 1.
     fn line(&mut self) -> io::Result<u64> {
         self.file.rewind()?;
@@ -255,7 +255,7 @@ impl Expected {
     }
 }
 
-impl Write for Expected {
+impl Write for ComparingWriter {
     fn write(&mut self, expected: &[u8]) -> io::Result<usize> {
         self.read.clear();
         (&mut self.file).take(expected.len() as u64).read_to_end(&mut self.read)?;
@@ -306,7 +306,7 @@ mod tests {
         let home = tempfile::tempdir().unwrap();
         let dir = &home.path().join("list");
         let genesis = Arc::new(Genesis::from_bytes(sample.genesis).unwrap());
-        let proven = Proven::new(sample.proof, &genesis).unwrap();
+        let proven = ProvenList::new(sample.proof, &genesis).unwrap();
         publish(dir, &proven.with_edition(edition), How { pages, ..How::default() }).unwrap();
         let verified = verify(dir, &genesis, &Known::FOUNDERS).unwrap();
         let expected = if pages == Pages::With { (12, true) } else { (edition.number(), false) };
@@ -347,7 +347,7 @@ mod tests {
         let home = tempfile::tempdir().unwrap();
         let dir = &home.path().join("list");
         let genesis = Arc::new(Genesis::from_bytes(MERGER.genesis).unwrap());
-        let proven = Proven::new(MERGER.proof, &genesis).unwrap();
+        let proven = ProvenList::new(MERGER.proof, &genesis).unwrap();
         let published = |pages| publish(dir, &proven, How { pages, ..How::default() }).unwrap().index;
         let without = published(Pages::Without);
         assert_eq!(published(Pages::With), Index { edition: Some(12), ..without.clone() });

@@ -11,11 +11,11 @@ use crate::delta::Tally;
 use crate::error::{PublishError, at};
 use crate::files::{self, INDEX, PROOF};
 use crate::index::{Delta, Index};
-use crate::measured::{Measured, PIECE_BYTES, Written};
+use crate::measured::{HashingWriter, PIECE_BYTES, SizeAndHash};
 use crate::pages::{PAGES, SitePages};
 use crate::part::remove_page;
 use crate::pieces::{Pieces, PiecesOfFiles};
-use crate::proven::Proven;
+use crate::proven::ProvenList;
 use crate::site::Since;
 
 /// Larger files are sent to the disk at once, so that it works while other files are made.
@@ -25,7 +25,7 @@ const LARGE_FILE_BYTES: u64 = 1024 * 1024;
 pub(crate) struct Writer<'a> {
     dir: &'a Path,
     part: &'a Path,
-    proven: &'a Proven,
+    proven: &'a ProvenList,
     before: Option<&'a OldFolder>,
     since: Option<&'a Since>,
     pieces: Pieces<'a>,
@@ -40,7 +40,7 @@ impl<'a> Writer<'a> {
     pub(crate) fn new(
         dir: &'a Path,
         part: &'a Path,
-        proven: &'a Proven,
+        proven: &'a ProvenList,
         before: Option<&'a OldFolder>,
         since: Option<&'a Since>,
         pieces: Pieces<'a>,
@@ -80,20 +80,20 @@ impl<'a> Writer<'a> {
     }
 
     /// The index's row for a file that has not changed.
-    fn same_as_before(&self, file: &files::Part) -> Option<(Tally, Written)> {
+    fn same_as_before(&self, file: &files::Part) -> Option<(Tally, SizeAndHash)> {
         let index = &self.before?.index;
         match file {
             // The signatures in the proof may have changed.
             files::Part::File(file) => {
                 self.since.filter(|since| since.is_same_position() && file.name != PROOF)?;
                 let said = index.files.iter().find(|said| said.name == file.name)?;
-                Some((Tally::default(), Written { size: said.size, sha256: said.sha256 }))
+                Some((Tally::default(), SizeAndHash { size: said.size, sha256: said.sha256 }))
             }
             files::Part::Delta(number, span) => {
                 self.since?;
                 let delta = index.deltas.get(number.checked_sub(1)?).filter(|delta| (delta.from, delta.to) == *span)?;
                 let Delta { added, modified, deleted, size, sha256, .. } = *delta;
-                Some((Tally { added, modified, deleted }, Written { size, sha256 }))
+                Some((Tally { added, modified, deleted }, SizeAndHash { size, sha256 }))
             }
         }
     }
@@ -175,10 +175,10 @@ impl<'a> Writer<'a> {
         &self,
         name: &str,
         write: impl FnOnce(&mut dyn io::Write) -> io::Result<T>,
-    ) -> Result<(T, Written), PublishError> {
+    ) -> Result<(T, SizeAndHash), PublishError> {
         let path = self.part.join(name);
         let written = || {
-            let mut out = BufWriter::with_capacity(PIECE_BYTES, Measured::new(self.create(&path)?));
+            let mut out = BufWriter::with_capacity(PIECE_BYTES, HashingWriter::new(self.create(&path)?));
             let result = write(&mut out)?;
             let measured = out.into_inner()?;
             if measured.size > LARGE_FILE_BYTES {

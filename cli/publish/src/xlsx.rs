@@ -12,14 +12,14 @@ use crate::agreement::not_objecting;
 use crate::edition::Edition;
 use crate::ftm::day;
 use crate::pieces::Out;
-use crate::proven::{Proven, Standing};
+use crate::proven::{ListedEntryState, ProvenList};
 use crate::workbook::{self, Cell, Formatting, Headings, Rows};
 
 /// A sheet: its name, its columns with their widths in characters, and the rows of one entry.
 struct Sheet {
     name: &'static str,
     columns: &'static [(&'static str, u8)],
-    rows: fn(&Standing<'_>, Timestamp) -> Vec<Vec<String>>,
+    rows: fn(&ListedEntryState<'_>, Timestamp) -> Vec<Vec<String>>,
 }
 
 /// The last column of the entries, from the sixth edition on.
@@ -108,7 +108,7 @@ const SHEETS: &[Sheet] = &[
     },
 ];
 
-pub(crate) fn write<'p>(proven: &'p Proven, out: &mut Out<'_>) -> io::Result<()> {
+pub(crate) fn write<'p>(proven: &'p ProvenList, out: &mut Out<'_>) -> io::Result<()> {
     let now = proven.list().list.list_time();
     let sheets = SHEETS.iter().map(|sheet| {
         let rows = move |entry: &'p PublicEntry| -> Vec<Vec<Cell<'p>>> {
@@ -150,7 +150,7 @@ const STYLES: &str = "<fonts count=\"2\"><font><sz val=\"11\"/><name val=\"Calib
     <xf numFmtId=\"0\" fontId=\"1\" fillId=\"0\" borderId=\"0\" xfId=\"0\" applyFont=\"1\"/></cellXfs>\
     <cellStyles count=\"1\"><cellStyle name=\"Normal\" xfId=\"0\" builtinId=\"0\"/></cellStyles>";
 
-fn named(standing: &Standing<'_>, cells: impl IntoIterator<Item = String>) -> Vec<String> {
+fn named(standing: &ListedEntryState<'_>, cells: impl IntoIterator<Item = String>) -> Vec<String> {
     std::iter::once(standing.id.to_string()).chain(cells).collect()
 }
 
@@ -159,7 +159,7 @@ fn listed<T: ToString>(items: impl IntoIterator<Item = T>) -> String {
 }
 
 /// `at` is list time.
-fn entry(standing: &Standing<'_>, at: Timestamp) -> Vec<String> {
+fn entry(standing: &ListedEntryState<'_>, at: Timestamp) -> Vec<String> {
     let subject = &standing.part.subject;
     let (agreeing, others) = if standing.edition >= Edition::Sixth {
         (listed(standing.consents), Some(listed(not_objecting(standing))))
@@ -204,7 +204,7 @@ fn name(name: &Name) -> [String; 5] {
     [name.full.clone(), which.into(), quality.into(), script, language]
 }
 
-fn measures(standing: &Standing<'_>) -> Vec<Vec<String>> {
+fn measures(standing: &ListedEntryState<'_>) -> Vec<Vec<String>> {
     let row = |(member, measure, ended): &crate::edition::MemberMeasure<'_>| {
         let date =
             |date: Option<comity_core::values::edtf::PartialDate>| date.map(|d| d.to_string()).unwrap_or_default();
@@ -227,7 +227,7 @@ fn measures(standing: &Standing<'_>) -> Vec<Vec<String>> {
 }
 
 /// The facts that have no sheet of their own.
-fn details(standing: &Standing<'_>) -> Vec<Vec<String>> {
+fn details(standing: &ListedEntryState<'_>) -> Vec<Vec<String>> {
     let (part, subject) = (&standing.part, &standing.part.subject);
     let mut rows = Vec::new();
     let mut add = |what: &str, text: String| rows.push(named(standing, [what.to_owned(), text]));

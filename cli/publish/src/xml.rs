@@ -10,7 +10,7 @@ use crate::agreement::not_objecting;
 use crate::edition::Edition;
 use crate::lines::with_references;
 use crate::pieces::Out;
-use crate::proven::{Proven, Standing};
+use crate::proven::{ListedEntryState, ProvenList};
 
 const NAMESPACE: &str = "urn:comity:list:1";
 
@@ -21,7 +21,7 @@ pub(crate) fn schema(edition: Edition) -> String {
     text.split_inclusive('\n').filter(is_in_edition).collect()
 }
 
-pub(crate) fn write(proven: &Proven, out: &mut Out<'_>) -> io::Result<()> {
+pub(crate) fn write(proven: &ProvenList, out: &mut Out<'_>) -> io::Result<()> {
     let (list, federation) = (proven.list(), proven.genesis().federation().to_string());
     let (size, root, updated) = (list.size.to_string(), list.root.to_string(), list.list.list_time().to_string());
     let attributes = [
@@ -41,7 +41,7 @@ pub(crate) fn write(proven: &Proven, out: &mut Out<'_>) -> io::Result<()> {
     Elements { out, edition }.close("list")
 }
 
-fn entry(xml: &mut Elements<'_>, standing: &Standing<'_>) -> io::Result<()> {
+fn entry(xml: &mut Elements<'_>, standing: &ListedEntryState<'_>) -> io::Result<()> {
     let (id, part) = (standing.id.to_string(), &standing.part);
     let (listed, changed) = (standing.listed.to_string(), standing.changed.to_string());
     let attributes = [

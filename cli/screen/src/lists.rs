@@ -18,7 +18,7 @@ use comity_core::{MemberId, Timestamp};
 use comity_import::text::{Encoding, UnknownEncoding};
 use comity_import::{Format, Hints, ImportError, PossibleCut, Progress, TakenOut, Tally, UnknownFormat};
 use comity_names::OtherBirths;
-use comity_publish::Proven;
+use comity_publish::ProvenList;
 use serde::Serialize;
 
 use crate::list_version::{Content, FileTimes, ListVersion};
@@ -217,7 +217,7 @@ impl ListInfo {
 
 impl List {
     /// The agreed list. An entry has the names, dates and identifiers of those that were merged into it, too.
-    pub fn agreed(proven: &Proven, now: Timestamp) -> Self {
+    pub fn agreed(proven: &ProvenList, now: Timestamp) -> Self {
         let verified @ VerifiedList { list, size, root, .. } = proven.list();
         let mut entries = BTreeMap::new();
         // INVARIANT: an annulled entry is never a hit, even if its text is not erased yet.

@@ -16,7 +16,7 @@ use comity_core::values::canonical::{self, Hex32};
 use comity_core::{MemberId, Timestamp};
 use comity_dossier::{Change, Given, ListHistory};
 use comity_names::{Customer, DEFAULT_MIN_SCORE};
-use comity_publish::{How, Pages, Proven, publish};
+use comity_publish::{How, Pages, ProvenList, publish};
 use serde_json::{Value, json};
 
 use crate::{List, Screening};
@@ -214,11 +214,11 @@ impl World {
         self.history.export(Depth::Public, &[france()])
     }
 
-    fn proven(&self) -> Proven {
-        Proven::new(&self.export().to_bytes(), &self.history.federation.genesis).unwrap()
+    fn proven(&self) -> ProvenList {
+        ProvenList::new(&self.export().to_bytes(), &self.history.federation.genesis).unwrap()
     }
 
-    fn assert_proof_and_screening_agree(&self, proven: &Proven) {
+    fn assert_proof_and_screening_agree(&self, proven: &ProvenList) {
         let agreed = List::agreed(proven, Timestamp::MAX);
         for (id, text) in self.listed() {
             assert_eq!(proven.list().list.get(id).unwrap().whole_text(), Some(&text), "{:?}", self.decisions);
@@ -227,7 +227,7 @@ impl World {
         }
     }
 
-    fn assert_exactly_the_firm_names_hit(&self, proven: &Proven) {
+    fn assert_exactly_the_firm_names_hit(&self, proven: &ProvenList) {
         let screening = Screening::new(vec![List::agreed(proven, Timestamp::MAX)], DEFAULT_MIN_SCORE, Timestamp::MAX);
         for name in NAMES {
             let answer = screening.answer(Customer { name: name.to_owned(), ..Customer::default() }.into());
@@ -237,7 +237,7 @@ impl World {
         }
     }
 
-    fn assert_files_and_search_agree(&self, proven: &Proven) {
+    fn assert_files_and_search_agree(&self, proven: &ProvenList) {
         let home = tempfile::tempdir().unwrap();
         let folder = home.path().join("list");
         publish(&folder, proven, How { pages: Pages::With, ..How::default() }).unwrap();
@@ -261,7 +261,7 @@ impl World {
         }
     }
 
-    fn assert_dossiers_agree(&self, proven: &Proven) {
+    fn assert_dossiers_agree(&self, proven: &ProvenList) {
         let genesis = &self.history.federation.genesis;
         // A change from or to an erased text is told without its differences. And a merged detail that an amendment
         // has removed returns, with no change to tell, when the text that shows the removal is erased.

@@ -11,7 +11,7 @@ use comity_core::subjects::subject::state_name;
 use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, Timestamp, counted};
 use comity_dossier::{ChangeRow, Cover, Report, Signed, Verdict};
-use comity_publish::Proven;
+use comity_publish::ProvenList;
 use serde::Serialize;
 
 use crate::changes::{ChangeView, status_in};
@@ -26,7 +26,7 @@ use crate::tone::Tone;
 /// The list with which a dossier is compared.
 #[derive(Clone, Copy)]
 pub struct TodaysList<'a> {
-    pub proven: &'a Proven,
+    pub proven: &'a ProvenList,
     /// Why it may not be today's.
     pub doubts: &'a [ListDoubt],
 }
@@ -78,7 +78,7 @@ struct Basis<'a> {
     signed: &'a Signed,
     genesis: &'a Genesis,
     proof: VerifiedList,
-    newer: Option<&'a Proven>,
+    newer: Option<&'a ProvenList>,
     now: Timestamp,
 }
 
@@ -117,7 +117,7 @@ impl<'a> ProvenDossier<'a> {
             newer.is_later |= newer.fresh_as_of > proof.fresh_as_of(now);
         }
         let entry = &signed.contents.entry;
-        let latest = newer.map_or(&proof, Proven::list);
+        let latest = newer.map_or(&proof, ProvenList::list);
         let entry_status = EntryGraph::of(&latest.list).end(&entry.id).map(|end| end.status);
         let mut caveats = match &newer_list {
             Some(newer) => newer.caveats(),
@@ -248,7 +248,7 @@ impl<'a> ProvenDossier<'a> {
     /// Returns the report: one HTML file for printing, with the verdict and the entry as the proof has it.
     pub fn report(&self, advice_in_words: fn(&Advice) -> String) -> Result<String, Refusal> {
         let Basis { received, signed, genesis, ref proof, newer, now } = self.basis;
-        let newer = newer.map(Proven::list);
+        let newer = newer.map(ProvenList::list);
         let of_list = newer.map(|newer| list::caveats(Path::new("the list"), newer)).unwrap_or_default();
         let verdict = Verdict {
             heading: self.heading(in_utc),

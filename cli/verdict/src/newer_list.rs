@@ -3,7 +3,7 @@
 use comity_core::Timestamp;
 use comity_core::list::export::{KeyStanding, Older};
 use comity_dossier::Signed;
-use comity_publish::Proven;
+use comity_publish::ProvenList;
 use serde::Serialize;
 
 use crate::list_standing::ListDoubt;
@@ -29,7 +29,7 @@ impl NewerList {
     pub(crate) fn of(
         received: &Received<'_>,
         signed: &Signed,
-        (newer, doubts): (&Proven, &[ListDoubt]),
+        (newer, doubts): (&ProvenList, &[ListDoubt]),
         now: Timestamp,
     ) -> Result<Self, Refusal> {
         let dossier = received.path;

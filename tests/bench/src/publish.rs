@@ -12,7 +12,7 @@ use std::time::Instant;
 use comity_bench::command_line::PublishOptions;
 use comity_bench::measure::micros;
 use comity_bench::report::Row;
-use comity_publish::{How, Pages, Proven, publish, write_delta};
+use comity_publish::{How, Pages, ProvenList, publish, write_delta};
 use comity_tests::Problem;
 
 use self::fixture::GrowingList;
@@ -36,7 +36,7 @@ pub(super) fn run(options: &PublishOptions) -> Result<Vec<Row>, Problem> {
     let (mut rows, mut list) = (Vec::new(), GrowingList::new(entries));
     let genesis = list.genesis();
     if runs("pages") {
-        rows.extend(site::whole(&Proven::new(&list.export(), &genesis)?, entries, home.path())?);
+        rows.extend(site::whole(&ProvenList::new(&list.export(), &genesis)?, entries, home.path())?);
     }
     if runs("changes") {
         rows.extend(site::small_changes(&mut GrowingList::new(SMALL_LIST), SMALL_LIST, home.path())?);
@@ -51,7 +51,7 @@ pub(super) fn run(options: &PublishOptions) -> Result<Vec<Row>, Problem> {
     drop(list);
 
     let begin = Instant::now();
-    let proven = Proven::new(&export, &genesis)?;
+    let proven = ProvenList::new(&export, &genesis)?;
     rows.push(row("prove", entries, vec![micros(begin.elapsed())], export.len()));
     drop(export);
 

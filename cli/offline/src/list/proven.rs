@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use comity_core::list::export::{Known, UnprovenExport, VerifiedList};
 use comity_core::members::genesis::Genesis;
-use comity_publish::{Proven, UnprovenFolder, VerifiedFolder};
+use comity_publish::{ProvenList, UnprovenFolder, VerifiedFolder};
 use comity_system::file::read_bounded;
 use comity_system::list_file;
 use comity_system::list_file::LIST_MAX_BYTES;
@@ -37,7 +37,7 @@ pub fn proven_folder(dir: &Path, genesis: &Arc<Genesis>, known: &Known) -> Resul
 pub enum ProvenEntries {
     Folder(Box<VerifiedFolder>),
     /// A file alone, or a folder of this edition, which a later version wrote.
-    OnlyProof(Box<Proven>, Option<u32>),
+    OnlyProof(Box<ProvenList>, Option<u32>),
 }
 
 impl ProvenEntries {
@@ -54,11 +54,11 @@ impl ProvenEntries {
     /// Reads and verifies a `proof.json` or an export.
     pub fn of_file(file: &Path, genesis: &Arc<Genesis>, known: &Known) -> Result<Self, Failure> {
         let bytes = read_bounded(file, LIST_MAX_BYTES)?;
-        let list = proven(file, genesis, Proven::after(&bytes, genesis, known, None))?;
+        let list = proven(file, genesis, ProvenList::after(&bytes, genesis, known, None))?;
         Ok(Self::OnlyProof(Box::new(list), None))
     }
 
-    pub fn proven(&self) -> &Proven {
+    pub fn proven(&self) -> &ProvenList {
         match self {
             Self::Folder(folder) => &folder.proven,
             Self::OnlyProof(proven, _) => proven,

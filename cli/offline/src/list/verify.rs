@@ -14,7 +14,7 @@ use comity_core::list::export::{
 use comity_core::members::genesis::Genesis;
 use comity_core::values::canonical;
 use comity_core::{MemberId, Timestamp};
-use comity_publish::{Index, Proven, VerifiedFolder};
+use comity_publish::{Index, ProvenList, VerifiedFolder};
 use comity_system::roster_files::read_genesis;
 use comity_verdict::list::{self as verdict, CheckedList};
 use comity_verdict::{Field, ListDoubt, ListStanding, Tone};
@@ -167,7 +167,7 @@ fn accept_folder(
     Ok(())
 }
 
-fn accept_proof(session: &mut Session<'_>, dir: &Path, proven: &Proven) {
+fn accept_proof(session: &mut Session<'_>, dir: &Path, proven: &ProvenList) {
     known_voters::warn(session.output, dir, proven.list());
     known_voters::remember(session, proven.genesis(), proven.list());
 }

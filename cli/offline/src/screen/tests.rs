@@ -14,7 +14,7 @@ use std::fs;
 use comity_core::list::EntryId;
 use comity_core::list::{Ground, Motion};
 use comity_core::testing::{Depth, Federation, History, Say, measure, member};
-use comity_publish::{How, Pages, Proven, publish};
+use comity_publish::{How, Pages, ProvenList, publish};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
@@ -56,7 +56,7 @@ fn list_person(history: &mut History, name: &str) -> EntryId {
 
 fn republish(home: &TempDir, history: &History) {
     let export = history.export(Depth::Public, &history.federation.voters()).to_bytes();
-    let proven = Proven::new(&export, &history.federation.genesis).unwrap();
+    let proven = ProvenList::new(&export, &history.federation.genesis).unwrap();
     publish(&home.path().join("list"), &proven, How { pages: Pages::Without, replaces_edited: false }).unwrap();
 }
 

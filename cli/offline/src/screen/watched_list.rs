@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use comity_core::Timestamp;
 use comity_core::official::designation::LostSource;
-use comity_publish::{INDEX, Proven};
+use comity_publish::{INDEX, ProvenList};
 use comity_screen::{Content, FileTimes, List, ListFile, ListFormat, has_dwindled};
 
 use super::lists::{self, Folder};
@@ -163,7 +163,7 @@ fn setback(list: &List, served: &List, former: &[Content], is_official: bool) ->
     Some(problem.to_owned())
 }
 
-fn continues(proven: &Proven, served: &Content) -> bool {
+fn continues(proven: &ProvenList, served: &Content) -> bool {
     let Content::Agreed { size, root, withheld, .. } = served else { return false };
     let list = &proven.list().list;
     proven.root_at(*size) == Some(*root) && withheld.iter().all(|entry| list.is_annulled(entry))

@@ -5,7 +5,7 @@ use comity_core::list::export::PublicEntry;
 use comity_core::members::contact::Contact;
 
 use super::words::Language;
-use crate::proven::Proven;
+use crate::proven::ProvenList;
 
 /// A state that a reader can write to, with the reason and its addresses.
 pub(crate) struct Addressee {
@@ -24,7 +24,7 @@ pub(crate) struct AddressLine {
 }
 
 /// The proposer, then each state that has or had a measure.
-pub(crate) fn addressees(entry: &PublicEntry, proven: &Proven, language: Language) -> Vec<Addressee> {
+pub(crate) fn addressees(entry: &PublicEntry, proven: &ProvenList, language: Language) -> Vec<Addressee> {
     let mut members: Vec<MemberId> = entry.measures.iter().map(|(member, ..)| *member).collect();
     members.sort();
     members.dedup();

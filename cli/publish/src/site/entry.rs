@@ -19,7 +19,7 @@ use super::sorted::Site;
 use super::ties::Ties;
 use super::words::Language;
 use crate::agreement::{Others, not_objecting};
-use crate::proven::Standing;
+use crate::proven::ListedEntryState;
 
 #[derive(Template)]
 #[template(path = "entry.html")]
@@ -103,7 +103,7 @@ impl<'a> EntryPage<'a> {
         site: &'a Site<'a>,
         frame: Frame<'a>,
         entry: &'a PublicEntry,
-        standing: &Standing<'a>,
+        standing: &ListedEntryState<'a>,
     ) -> Option<Self> {
         let (language, words) = (frame.language, frame.words);
         let part = entry.whole_text()?;

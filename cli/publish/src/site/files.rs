@@ -30,10 +30,10 @@ static STYLE: LazyLock<String> =
 pub(crate) struct SiteFile<'s> {
     /// Relative to the published folder, with `/`.
     pub(crate) path: String,
-    pub(super) content: Content<'s>,
+    pub(super) content: SiteFileContent<'s>,
 }
 
-pub(super) enum Content<'s> {
+pub(super) enum SiteFileContent<'s> {
     Fixed(&'static str),
     SearchIndex,
     ListTime,
@@ -68,24 +68,25 @@ pub(crate) enum Page<'s> {
 impl Site<'_> {
     /// All files, in a fixed order.
     pub(crate) fn files(&self) -> Vec<SiteFile<'_>> {
-        let fixed = |name: &str, text| SiteFile { path: format!("{ASSETS}/{name}"), content: Content::Fixed(text) };
+        let fixed =
+            |name: &str, text| SiteFile { path: format!("{ASSETS}/{name}"), content: SiteFileContent::Fixed(text) };
         let mut files = vec![
-            SiteFile { path: START.to_owned(), content: Content::Start },
+            SiteFile { path: START.to_owned(), content: SiteFileContent::Start },
             fixed("site.css", STYLE.as_str()),
             fixed("site.js", include_str!("../../assets/site.js")),
             fixed("search.js", include_str!("../../assets/search.js")),
-            SiteFile { path: format!("{ASSETS}/position.css"), content: Content::ListTimeStyle },
-            SiteFile { path: format!("{ASSETS}/index.js"), content: Content::SearchIndex },
-            SiteFile { path: format!("{ASSETS}/position.js"), content: Content::ListTime },
+            SiteFile { path: format!("{ASSETS}/position.css"), content: SiteFileContent::ListTimeStyle },
+            SiteFile { path: format!("{ASSETS}/index.js"), content: SiteFileContent::SearchIndex },
+            SiteFile { path: format!("{ASSETS}/position.js"), content: SiteFileContent::ListTime },
         ];
         let pages = self.pages();
         for language in Language::ALL {
             let path = |name: &str| format!("{}/{name}", language.code());
-            files.push(SiteFile { path: path("list.xlsx"), content: Content::Workbook(language) });
-            files.push(SiteFile { path: path("changes.atom"), content: Content::Feed(language) });
+            files.push(SiteFile { path: path("list.xlsx"), content: SiteFileContent::Workbook(language) });
+            files.push(SiteFile { path: path("changes.atom"), content: SiteFileContent::Feed(language) });
             files.extend(pages.iter().map(|(name, page)| SiteFile {
                 path: path(name),
-                content: Content::Page(language, name.clone(), *page),
+                content: SiteFileContent::Page(language, name.clone(), *page),
             }));
         }
         files
@@ -150,18 +151,18 @@ impl Site<'_> {
     /// A template cannot be rendered, or a workbook is too large.
     pub(crate) fn render(&self, file: &SiteFile<'_>, pieces: &Pieces<'_>) -> askama::Result<Vec<u8>> {
         let text = match &file.content {
-            Content::Fixed(text) => Ok((*text).to_owned()),
-            Content::SearchIndex => Ok(search::index(self)),
-            Content::ListTime => Ok(frame::list_time_script(self.now)),
-            Content::ListTimeStyle => Ok(frame::list_time_style(self.now)),
-            Content::Start => single::StartPage::new(self.proven.name()).render(),
-            Content::Workbook(language) => {
+            SiteFileContent::Fixed(text) => Ok((*text).to_owned()),
+            SiteFileContent::SearchIndex => Ok(search::index(self)),
+            SiteFileContent::ListTime => Ok(frame::list_time_script(self.now)),
+            SiteFileContent::ListTimeStyle => Ok(frame::list_time_style(self.now)),
+            SiteFileContent::Start => single::StartPage::new(self.proven.name()).render(),
+            SiteFileContent::Workbook(language) => {
                 let mut bytes = Vec::new();
                 let written = pieces.write(&file.path, &mut bytes, |out| workbook::write(self, *language, out));
                 return written.map(|()| bytes).map_err(askama::Error::custom);
             }
-            Content::Feed(language) => return feed::feed(self, *language).map_err(askama::Error::custom),
-            Content::Page(language, path, page) => self.page(*language, path, *page),
+            SiteFileContent::Feed(language) => return feed::feed(self, *language).map_err(askama::Error::custom),
+            SiteFileContent::Page(language, path, page) => self.page(*language, path, *page),
         };
         text.map(String::into_bytes)
     }

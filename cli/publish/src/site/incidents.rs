@@ -10,7 +10,7 @@ use comity_core::subjects::subject::CountryCode;
 use comity_core::values::edtf::DateRange;
 
 use super::words::Language;
-use crate::proven::Proven;
+use crate::proven::ProvenList;
 
 pub(crate) struct Incident<'a> {
     pub(crate) date: DateRange,
@@ -38,7 +38,7 @@ impl Incident<'_> {
 
 /// All incidents that an entry ever named, by the name of their page. An incident keeps its page when no entry names it any more, unless
 /// its entries were annulled.
-pub(crate) fn all(proven: &Proven) -> BTreeMap<String, Incident<'_>> {
+pub(crate) fn all(proven: &ProvenList) -> BTreeMap<String, Incident<'_>> {
     let mut incidents = BTreeMap::new();
     for entry in proven.list().list.entries() {
         for part in proven.earlier_texts(entry) {

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use comity_core::list::export::{PublicEntry, PublishedStatus};
 use comity_core::records::proposal::PublicPart;
 
-use crate::proven::Proven;
+use crate::proven::ProvenList;
 
 /// The most entries on a page, unless their names begin with the same letters.
 const PAGE_MAX_ENTRIES: usize = 200;
@@ -32,7 +32,7 @@ pub(crate) struct SortedEntry<'a> {
 
 impl<'a> SortedEntry<'a> {
     /// An entry under its present name, and hidden under the names of its earlier texts. Empty if it has no name.
-    pub(crate) fn under_all_names(proven: &Proven, entry: &'a PublicEntry, earlier: &[PublicPart]) -> Vec<Self> {
+    pub(crate) fn under_all_names(proven: &ProvenList, entry: &'a PublicEntry, earlier: &[PublicPart]) -> Vec<Self> {
         let Some(part) = proven.text_of(entry) else { return Vec::new() };
         let name = part.subject.primary_name();
         let now = letters(name);

@@ -8,7 +8,7 @@ use comity_core::{MemberId, Timestamp};
 use super::dates::{day_after, day_of, first_day, last_day};
 use super::facts::{Fact, Facts, Value};
 use super::words::{Language, order_of};
-use crate::proven::Standing;
+use crate::proven::ListedEntryState;
 
 /// All measures of one state.
 pub(crate) struct StateMeasures<'a> {
@@ -171,7 +171,7 @@ fn duty_term(kind: &str) -> &'static str {
 
 /// The last day, up to list time, on which the entry changed or a measure began or ended. The page shows this instead of the list's
 /// position, so it stays the same when other entries change.
-pub(crate) fn last_change_day(standing: &Standing<'_>, now: Timestamp) -> Option<PartialDate> {
+pub(crate) fn last_change_day(standing: &ListedEntryState<'_>, now: Timestamp) -> Option<PartialDate> {
     let of_measures = standing.measures.iter().flat_map(|(_, measure, ended)| {
         let first = first_day(measure.from).parse().ok();
         let last = measure.until.and_then(day_after);

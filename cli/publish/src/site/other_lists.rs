@@ -11,11 +11,11 @@ use comity_core::subjects::subject::{SourceRecord, Subject};
 
 use super::facts::{Fact, Facts, Value};
 use super::words::{Language, order_of};
-use crate::proven::Proven;
+use crate::proven::ProvenList;
 
 /// What a text says of one authority's listing.
 #[derive(Debug, Default, PartialEq)]
-struct Listing {
+struct AuthorityListing {
     is_known: bool,
     numbers: BTreeSet<String>,
     programmes: BTreeSet<String>,
@@ -35,7 +35,7 @@ pub(super) struct Citation {
 }
 
 /// A dated line for each authority.
-pub(super) fn lines(proven: &Proven, entry: &PublicEntry, language: Language) -> Vec<Fact<'static>> {
+pub(super) fn lines(proven: &ProvenList, entry: &PublicEntry, language: Language) -> Vec<Fact<'static>> {
     let mut facts = Facts::default();
     for Citation { authority, details, recorded, .. } in citations(proven, entry, language) {
         let dated = format!("{} {}", language.words().recorded_on, language.day(recorded));
@@ -45,7 +45,7 @@ pub(super) fn lines(proven: &Proven, entry: &PublicEntry, language: Language) ->
     facts.0
 }
 
-pub(super) fn citations(proven: &Proven, entry: &PublicEntry, language: Language) -> Vec<Citation> {
+pub(super) fn citations(proven: &ProvenList, entry: &PublicEntry, language: Language) -> Vec<Citation> {
     let publications = entry.history.iter().rev().map(|(_, publication)| publication);
     let with_text =
         publications.filter(|it| matches!(it.event, PublishedEvent::Listed { .. } | PublishedEvent::Amended { .. }));
@@ -69,8 +69,8 @@ pub(super) fn citations(proven: &Proven, entry: &PublicEntry, language: Language
 }
 
 /// The listings of a subject, by the name of their authority.
-fn listings(subject: &Subject, language: Language) -> BTreeMap<String, Listing> {
-    let mut listings: BTreeMap<String, Listing> = BTreeMap::new();
+fn listings(subject: &Subject, language: Language) -> BTreeMap<String, AuthorityListing> {
+    let mut listings: BTreeMap<String, AuthorityListing> = BTreeMap::new();
     // Neither of these two is another authority's list.
     let is_authority = |id: &str| ![SourceRecord::AGREED, "ftm"].contains(&id);
     for record in subject.source_records.iter().filter(|it| is_authority(it.list.as_str())) {
@@ -86,7 +86,11 @@ fn listings(subject: &Subject, language: Language) -> BTreeMap<String, Listing> 
 
 /// The listing of the state or body behind a list's id, or behind a programme's authority such as `US-OFAC`. Any other
 /// text is its own name.
-fn listing_of<'a>(listings: &'a mut BTreeMap<String, Listing>, written: &str, language: Language) -> &'a mut Listing {
+fn listing_of<'a>(
+    listings: &'a mut BTreeMap<String, AuthorityListing>,
+    written: &str,
+    language: Language,
+) -> &'a mut AuthorityListing {
     let code = KnownList::of(written).map(|list| list.authority).or(written.split('-').next());
     let name = code.and_then(|code| match code {
         "UN" => Some(language.words().united_nations),

@@ -14,12 +14,12 @@ use comity_core::subjects::subject::{CountryCode, SourceRecord};
 use comity_core::{MemberId, Timestamp};
 use comity_design::StateTable;
 
-use super::files::{Content, Page, SiteFile};
+use super::files::{Page, SiteFile, SiteFileContent};
 use super::letter_page::{LetterPage, letters};
 use super::measures::{last_change_day, stands};
 use super::single::CHANGES_ON_A_PAGE;
 use super::sorted::{countries_in, members_of};
-use crate::proven::Proven;
+use crate::proven::ProvenList;
 
 /// The parts of the site that may have changed since an earlier position.
 pub(crate) struct Since {
@@ -51,7 +51,7 @@ pub(crate) struct Since {
 
 impl Since {
     /// `None` if any page may have changed.
-    pub(crate) fn new(proven: &Proven, size: u64) -> Option<Self> {
+    pub(crate) fn new(proven: &ProvenList, size: u64) -> Option<Self> {
         let now = proven.list().list.list_time();
         let (_, last) = proven.publications(size.checked_sub(1)?).next()?;
         let then = last.list_time;
@@ -136,7 +136,9 @@ impl Since {
         if self.is_same_position {
             return true;
         }
-        let Content::Page(_, path, page) = &file.content else { return matches!(file.content, Content::Fixed(_)) };
+        let SiteFileContent::Page(_, path, page) = &file.content else {
+            return matches!(file.content, SiteFileContent::Fixed(_));
+        };
         match page {
             Page::Entry(entry) | Page::Ties(entry, _) => {
                 [&self.entries, &self.tied, &self.relisted].iter().all(|changed| !changed.contains(&entry.id))
@@ -172,7 +174,7 @@ impl Since {
 }
 
 /// Compares the network with that at this size of the log. Only the entries in `changed` can have been different then.
-fn with_other_ties(proven: &Proven, size: u64, changed: &BTreeSet<EntryId>) -> BTreeSet<EntryId> {
+fn with_other_ties(proven: &ProvenList, size: u64, changed: &BTreeSet<EntryId>) -> BTreeSet<EntryId> {
     let list = &proven.list().list;
     let now: Vec<_> = list.entries().map(|entry| EntryGraph::part_of(list, entry)).collect();
     let older = list.entries().zip(&now).filter(|(entry, _)| existed(entry, size));
@@ -197,7 +199,7 @@ fn first_on_page(leaf: u64) -> u64 {
 }
 
 /// Whether an entry's page differs between two list times although nothing was decided.
-fn changes_by_time(proven: &Proven, entry: &PublicEntry, then: Timestamp, now: Timestamp) -> bool {
+fn changes_by_time(proven: &ProvenList, entry: &PublicEntry, then: Timestamp, now: Timestamp) -> bool {
     let stands_otherwise =
         entry.measures.iter().any(|(_, measure, ended)| stands(measure, *ended, then) != stands(measure, *ended, now));
     let since = |at| proven.now(entry).and_then(|standing| last_change_day(&standing, at));

@@ -13,11 +13,11 @@ use super::incidents::{self, Incident};
 use super::letter_page::{LetterPage, SortedEntry, divide_by_letters};
 use super::measures::states_in_force;
 use crate::index::Counts;
-use crate::proven::Proven;
+use crate::proven::ProvenList;
 
 /// The data for all pages.
 pub(crate) struct Site<'a> {
-    pub(super) proven: &'a Proven,
+    pub(super) proven: &'a ProvenList,
     /// List time. The status of each measure is that at this time.
     pub(super) now: Timestamp,
     pub(super) counts: Counts,
@@ -33,7 +33,7 @@ pub(crate) struct Site<'a> {
 }
 
 impl<'a> Site<'a> {
-    pub(crate) fn new(proven: &'a Proven) -> Self {
+    pub(crate) fn new(proven: &'a ProvenList) -> Self {
         let now = proven.list().list.list_time();
         let mut countries: BTreeMap<CountryCode, Vec<SortedEntry<'a>>> = BTreeMap::new();
         let mut states: BTreeMap<MemberId, Vec<SortedEntry<'a>>> = BTreeMap::new();

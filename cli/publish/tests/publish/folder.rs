@@ -144,7 +144,7 @@ fn members_commands_are_not_published() {
     coalition.list(&person("Ada"));
     let export = coalition.export(Depth::Members);
     assert!(String::from_utf8_lossy(&export).contains("commands"));
-    let proven = comity_publish::Proven::new(&export, &coalition.history.federation.genesis).unwrap();
+    let proven = comity_publish::ProvenList::new(&export, &coalition.history.federation.genesis).unwrap();
     publish(&dir, &proven, FILES_ALONE).unwrap();
     assert_eq!(coalition.problem(&dir), None);
     let proof: serde_json::Value = serde_json::from_slice(&fs::read(dir.join("proof.json")).unwrap()).unwrap();

@@ -5,7 +5,7 @@ use std::io::{ErrorKind, Write as _};
 use std::path::Path;
 use std::process::Command;
 
-use comity_publish::{FollowedFolder, How, Pages, PublishError, Published, publish};
+use comity_publish::{FollowedFolder, How, Pages, PublishError, PublishResult, publish};
 use comity_testkit::{Need, need};
 
 use crate::support::{Coalition, contents, person};
@@ -37,7 +37,7 @@ impl<'a> SmallDisk<'a> {
         &self,
         dir: &Path,
         step: usize,
-        mut publish: impl FnMut() -> Result<Published, PublishError>,
+        mut publish: impl FnMut() -> Result<PublishResult, PublishError>,
     ) -> usize {
         let before = contents(dir);
         for times_full in 0.. {

@@ -14,7 +14,7 @@ use comity_core::signatures::dsse::PublicKey;
 use comity_core::testing::{
     Depth, Federation, History, MemberKeys, Say, command_id, measure, member, proposal_id, roster_member,
 };
-use comity_publish::{FollowedList, Proven, publish};
+use comity_publish::{FollowedList, ProvenList, publish};
 use comity_testkit::{Need, need};
 use serde_json::{Value, json};
 
@@ -289,7 +289,7 @@ fn the_verifier_follows_changes_of_members_keys_and_rules() {
 
     let verified = |cosigners: &[MemberId]| {
         let export = history.export(Depth::Public, cosigners).to_bytes();
-        if let Ok(proven) = Proven::new(&export, &history.federation.genesis) {
+        if let Ok(proven) = ProvenList::new(&export, &history.federation.genesis) {
             publish(&dir, &proven, FILES_ALONE).unwrap();
         }
         fs::write(dir.join("proof.json"), export).unwrap();
@@ -341,10 +341,10 @@ fn one_consent_annuls_a_mistake_only_if_that_member_proposed_all_merged_entries(
             }
         }
         let whole = history.export(Depth::Public, &[fr, de, ca]).to_bytes();
-        publish(&dir, &Proven::new(&whole, &history.federation.genesis).unwrap(), FILES_ALONE).unwrap();
+        publish(&dir, &ProvenList::new(&whole, &history.federation.genesis).unwrap(), FILES_ALONE).unwrap();
         assert!(verify(&python, &dir, &genesis).0);
         let told = history.export_with_fewer_consents(1, &[fr, de, ca]).to_bytes();
-        if let Ok(proven) = Proven::new(&told, &history.federation.genesis) {
+        if let Ok(proven) = ProvenList::new(&told, &history.federation.genesis) {
             publish(&dir, &proven, FILES_ALONE).unwrap();
         }
         fs::write(dir.join("proof.json"), told).unwrap();
@@ -394,7 +394,7 @@ fn the_verifier_supports_version_2_of_the_rules() {
     replace_node(&mut history, ca, &MemberKeys::of(72));
 
     let export = history.export(Depth::Public, &[fr, de, ca]).to_bytes();
-    publish(&dir, &Proven::new(&export, &history.federation.genesis).unwrap(), FILES_ALONE).unwrap();
+    publish(&dir, &ProvenList::new(&export, &history.federation.genesis).unwrap(), FILES_ALONE).unwrap();
     let (taken, said) = verify(&python, &dir, &genesis);
     assert!(taken && said.contains("PROVEN"), "{said}");
     let contacts = fs::read_to_string(dir.join("contacts.json")).unwrap();

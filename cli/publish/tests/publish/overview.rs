@@ -21,7 +21,7 @@ fn each_state_counts_once_for_each_listed_entry_on_which_its_measure_is_in_force
     coalition.delist(&former, Ground::Death);
     coalition.history.decide(member("FR"), Motion::Suspend { target: member("CA") });
     let export = coalition.history.export(comity_core::testing::Depth::Public, &["FR", "DE"].map(member)).to_bytes();
-    let proven = comity_publish::Proven::new(&export, &coalition.history.federation.genesis).unwrap();
+    let proven = comity_publish::ProvenList::new(&export, &coalition.history.federation.genesis).unwrap();
     comity_publish::publish(&dir, &proven, How { pages: Pages::With, replaces_edited: false }).unwrap();
     let files = contents(&dir);
 

@@ -11,7 +11,7 @@ use comity_core::Timestamp;
 use comity_core::list::export::Known;
 use comity_core::list::{EntryId, Ground, Motion};
 use comity_core::testing::{Depth, Say, member};
-use comity_publish::{FollowedFolder, FollowedList, How, Pages, Proven, publish};
+use comity_publish::{FollowedFolder, FollowedList, How, Pages, ProvenList, publish};
 use proptest::prelude::*;
 use serde_json::{Value, json};
 
@@ -168,7 +168,7 @@ impl World {
         let export = |cosigners: [&str; 2]| history.export(Depth::Public, &cosigners.map(member)).to_bytes();
         folder.publish(list.prove(export(["FR", "DE"])).unwrap(), how).unwrap();
         assert!(folder.known().is_some());
-        let anew = Proven::new(&export(["DE", "CA"]), &history.federation.genesis).unwrap();
+        let anew = ProvenList::new(&export(["DE", "CA"]), &history.federation.genesis).unwrap();
         publish(theirs, &anew, how).unwrap();
         let (ours, theirs) = (contents(ours), contents(theirs));
         assert!(ours.keys().eq(theirs.keys()));
@@ -290,7 +290,7 @@ fn verify_independently(steps: &[Step]) {
     let history = &world.coalition.history;
     let export = history.export_agreed_at(&agreed.history, Depth::Public, &history.federation.voters());
     if export.annulments.is_some() {
-        publish(&dir, &Proven::new(&export.to_bytes(), &history.federation.genesis).unwrap(), FILES_ALONE).unwrap();
+        publish(&dir, &ProvenList::new(&export.to_bytes(), &history.federation.genesis).unwrap(), FILES_ALONE).unwrap();
         assert_accepted(&world.coalition, &dir);
     }
     world.publish(&dir);

@@ -12,7 +12,7 @@ use comity_core::members::contact::Contact;
 use comity_core::testing::{Depth, Federation, History, Say, member};
 use comity_core::values::canonical::Hex32;
 use comity_publish::{
-    FollowedFolder, FollowedList, How, KnownFolder, Made, Pages, PublishError, publish, publish_after,
+    FollowedFolder, FollowedList, How, KnownFolder, Pages, PublishError, RenderCounts, publish, publish_after,
 };
 use comity_testkit::{Need, need};
 use serde_json::json;
@@ -233,7 +233,7 @@ fn a_small_change_rewrites_few_pages() {
     assert!(made.pages < whole.pages / 5, "{made:?} of {whole:?}");
     // Another run continues from the saved state.
     let (again, _) = publish_after(&dir, &coalition.proven(), SITE, folder.end()).unwrap();
-    assert_eq!(again.made, Made::default());
+    assert_eq!(again.made, RenderCounts::default());
     let changed: Vec<&String> = after
         .iter()
         .filter(|(path, bytes)| path.ends_with(".html") && before.get(*path) != Some(bytes))

@@ -5,7 +5,7 @@ use std::fs;
 use comity_core::list::export::{Known, ListExport};
 use comity_core::list::{EntryId, Ground};
 use comity_core::testing::{Depth, member};
-use comity_publish::{FollowedFolder, FollowedList, How, Proven, PublishError, publish};
+use comity_publish::{FollowedFolder, FollowedList, How, ProvenList, PublishError, publish};
 use comity_testkit::{Need, need};
 
 use crate::independent;
@@ -98,7 +98,7 @@ fn the_independent_verifier_warns_of_annulled_texts() {
     let genesis = home.path().join("genesis.json");
     let (agreed, now, [mistaken, _]) = lists();
     fs::write(&genesis, &now.history.federation.bytes).unwrap();
-    let proven = Proven::new(&with_texts_put_back(&now, &agreed), &now.history.federation.genesis).unwrap();
+    let proven = ProvenList::new(&with_texts_put_back(&now, &agreed), &now.history.federation.genesis).unwrap();
     publish(&dir, &proven, How::default()).unwrap();
     assert_eq!(now.problem(&dir), None);
     let (is_proven, said) = independent::verify(&need(Need::Python), &dir, &genesis);
@@ -113,7 +113,7 @@ fn the_independent_verifier_accepts_withheld_entries_only_with_their_annulment()
     let (dir, genesis) = (home.path().join("list"), home.path().join("genesis.json"));
     let (agreed, now, [mistaken, merged]) = lists();
     fs::write(&genesis, &now.history.federation.bytes).unwrap();
-    publish(&dir, &Proven::new(&export(&now, &agreed), &now.history.federation.genesis).unwrap(), How::default())
+    publish(&dir, &ProvenList::new(&export(&now, &agreed), &now.history.federation.genesis).unwrap(), How::default())
         .unwrap();
     let (taken, said) = independent::verify(&python, &dir, &genesis);
     assert!(taken && said.contains(&format!("withheld, not yet agreed: {mistaken}, {merged}")), "{said}");

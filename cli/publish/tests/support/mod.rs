@@ -18,7 +18,7 @@ use comity_core::list::export::Known;
 use comity_core::list::{EntryId, Ground, Measure, Motion};
 use comity_core::members::contact::Contact;
 use comity_core::testing::{Depth, Federation, History, Say, measure, member};
-use comity_publish::{How, Index, Pages, Proven, PublishError, Published, publish, verify};
+use comity_publish::{How, Index, Pages, ProvenList, PublishError, PublishResult, publish, verify};
 use serde_json::{Value, json};
 
 /// Publishes without the site, like versions before it existed.
@@ -94,8 +94,8 @@ impl Coalition {
         self.history.export(depth, &self.history.federation.voters()).to_bytes()
     }
 
-    pub fn proven(&self) -> Proven {
-        Proven::new(&self.export(Depth::Public), &self.history.federation.genesis).unwrap()
+    pub fn proven(&self) -> ProvenList {
+        ProvenList::new(&self.export(Depth::Public), &self.history.federation.genesis).unwrap()
     }
 
     pub fn publish(&self, dir: &Path) -> Index {
@@ -107,7 +107,7 @@ impl Coalition {
     }
 
     /// Publishes with the pages of the site.
-    pub fn publish_site(&self, dir: &Path) -> Published {
+    pub fn publish_site(&self, dir: &Path) -> PublishResult {
         publish(dir, &self.proven(), How { pages: Pages::With, replaces_edited: false }).unwrap()
     }
 

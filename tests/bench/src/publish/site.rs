@@ -8,7 +8,7 @@ use std::time::{Duration, Instant, SystemTime};
 
 use comity_bench::measure::micros;
 use comity_bench::report::{Row, note};
-use comity_publish::{FollowedFolder, FollowedList, How, INDEX, Pages, Proven, publish};
+use comity_publish::{FollowedFolder, FollowedList, How, INDEX, Pages, ProvenList, publish};
 use comity_tests::Problem;
 
 use super::fixture::GrowingList;
@@ -23,7 +23,7 @@ const ROUNDS: usize = 2;
 const WITH_PAGES: How = How { pages: Pages::With, replaces_edited: false };
 
 /// Writes the whole folder, alternating with a copy of the same files.
-pub(super) fn whole(proven: &Proven, entries: usize, home: &Path) -> Result<[Row; 2], Problem> {
+pub(super) fn whole(proven: &ProvenList, entries: usize, home: &Path) -> Result<[Row; 2], Problem> {
     let (dir, copy) = (home.join("site"), home.join("copy"));
     let (mut made, mut copied, mut bytes) = (Vec::new(), Vec::new(), 0);
     for _ in 0..ROUNDS {
