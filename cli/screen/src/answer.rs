@@ -30,7 +30,7 @@ pub struct Answer<'a> {
     pub verdict: Verdict,
     /// Why the customer was not checked in full. If this is set, the verdict `none` does not clear the customer.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub not_checked: Option<Unchecked>,
+    pub not_checked: Option<UncheckedReason>,
     /// The party that could not be checked, if it is not the first.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub not_checked_party: Option<PartyName>,
@@ -173,7 +173,7 @@ pub enum AlertStatus {
 /// Why a customer was not checked.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Unchecked {
+pub enum UncheckedReason {
     BrokenRow,
     /// It is short, has a ditto mark, or has a name where none belongs.
     DoubtfulRow,
@@ -185,7 +185,7 @@ pub enum Unchecked {
     Name(NotChecked),
 }
 
-impl From<UnreadCause> for Unchecked {
+impl From<UnreadCause> for UncheckedReason {
     fn from(why: UnreadCause) -> Self {
         match why {
             UnreadCause::NotCalculated => Self::FormulaNotCalculated,

@@ -12,7 +12,7 @@ use serde::Serialize;
 pub struct FurtherCell {
     pub(crate) text: String,
     pub(crate) column: Arc<ColumnName>,
-    pub(crate) reading: Reading,
+    pub(crate) reading: CellTextStatus,
     /// The position of the party whose name or number it has.
     pub(crate) party: Option<usize>,
     /// Whether a map says that it varies, so that the dismissal of no other hit covers it.
@@ -37,7 +37,7 @@ pub struct ColumnName {
 
 /// What is known of a cell's text.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-pub(crate) enum Reading {
+pub(crate) enum CellTextStatus {
     Text,
     /// Its header says that it is a name, so even an ordinary word is one.
     Name,
@@ -58,12 +58,12 @@ pub(crate) enum Reading {
 }
 
 impl FurtherCell {
-    pub(crate) fn new(text: String, column: Arc<ColumnName>, reading: Reading) -> Self {
+    pub(crate) fn new(text: String, column: Arc<ColumnName>, reading: CellTextStatus) -> Self {
         Self { text, column, reading, party: None, varies: false }
     }
 
     pub(crate) fn unread(&self) -> Option<UnreadCause> {
-        if let Reading::Unread(why) = self.reading { Some(why) } else { None }
+        if let CellTextStatus::Unread(why) = self.reading { Some(why) } else { None }
     }
 }
 

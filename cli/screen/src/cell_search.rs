@@ -6,7 +6,7 @@ use std::sync::{PoisonError, RwLock};
 use comity_core::subjects::subject::{CountryCode, SubjectKind};
 use comity_names::{Customer, Finding, Hit, Reason, Screener, TEXT_MAX_CHARS};
 
-use crate::cell::{FurtherCell, Reading};
+use crate::cell::{CellTextStatus, FurtherCell};
 use crate::party::{Party, Role};
 
 /// How many texts without a hit are remembered, and how long each may be.
@@ -43,7 +43,7 @@ struct PartyHit {
 /// Remembers the texts that have found nothing, because most columns have few different values.
 #[derive(Default)]
 pub(crate) struct CellSearch {
-    clear: RwLock<HashSet<(Reading, u8, String)>>,
+    clear: RwLock<HashSet<(CellTextStatus, u8, String)>>,
 }
 
 impl PartyFindings {
@@ -73,11 +73,13 @@ impl PartyFindings {
         let says_more = has_new_name || !numbers(hit).all(is_known);
         let text = without_spaces(&cell.text);
         match cell.reading {
-            Reading::Unread(_) => false,
-            Reading::OfParty => covering().next().is_none(),
-            Reading::Ship => covering().next().is_none() && !self.in_texts.contains(&(hit.subject, text)),
-            Reading::Text | Reading::Name | Reading::UnreadableName | Reading::Craft => says_more,
-            Reading::Lines | Reading::Neighbours => {
+            CellTextStatus::Unread(_) => false,
+            CellTextStatus::OfParty => covering().next().is_none(),
+            CellTextStatus::Ship => covering().next().is_none() && !self.in_texts.contains(&(hit.subject, text)),
+            CellTextStatus::Text | CellTextStatus::Name | CellTextStatus::UnreadableName | CellTextStatus::Craft => {
+                says_more
+            }
+            CellTextStatus::Lines | CellTextStatus::Neighbours => {
                 says_more && !self.in_texts.iter().any(|(subject, part)| *subject == hit.subject && text.contains(part))
             }
         }
@@ -126,20 +128,24 @@ impl CellSearch {
             texts.flat_map(|text| screen(screener, &text, min_score).hits).collect()
         };
         let hits = match cell.reading {
-            Reading::Unread(_) => Vec::new(),
-            Reading::Craft => screener.screen(&as_name(SubjectKind::Vessel), min_score).hits,
-            Reading::Ship => ships(screener, &cell.text, min_score),
-            Reading::Neighbours => {
+            CellTextStatus::Unread(_) => Vec::new(),
+            CellTextStatus::Craft => screener.screen(&as_name(SubjectKind::Vessel), min_score).hits,
+            CellTextStatus::Ship => ships(screener, &cell.text, min_score),
+            CellTextStatus::Neighbours => {
                 let person = Customer { is_text: true, ..as_name(SubjectKind::Person) };
                 screener.screen(&person, min_score.max(NEIGHBOURS_MIN_SCORE)).hits
             }
-            Reading::Name if !cell.text.contains(' ') => {
+            CellTextStatus::Name if !cell.text.contains(' ') => {
                 let mut hits = as_texts();
                 let name = Customer { name: cell.text.clone(), ..Customer::default() };
                 hits.extend(screener.screen(&name, min_score.max(EQUAL_MIN_SCORE)).hits);
                 hits
             }
-            Reading::Text | Reading::Name | Reading::UnreadableName | Reading::OfParty | Reading::Lines => as_texts(),
+            CellTextStatus::Text
+            | CellTextStatus::Name
+            | CellTextStatus::UnreadableName
+            | CellTextStatus::OfParty
+            | CellTextStatus::Lines => as_texts(),
         };
         if hits.is_empty() && cell.text.len() <= CLEAR_TEXT_MAX_BYTES {
             let mut clear = self.clear.write().unwrap_or_else(PoisonError::into_inner);

@@ -97,7 +97,7 @@ pub struct CustomerFile {
     is_sheet_read: bool,
     /// The first sheet with customers.
     first_sheet: Option<Arc<str>>,
-    present: Option<Present>,
+    present: Option<CurrentTable>,
     /// How the rows are read that are below no header with names.
     without_names: Arc<Table>,
     proposed_map: ProposedMap,
@@ -110,7 +110,7 @@ pub struct CustomerFile {
 }
 
 /// The table of customers whose rows come next.
-struct Present {
+struct CurrentTable {
     table: Arc<Table>,
     short_rows: usize,
     above: GridRow,
@@ -234,7 +234,7 @@ impl CustomerFile {
         self.has_customers = true;
         let table = Arc::new(table);
         let above = GridRow::default();
-        self.present = Some(Present { table: Arc::clone(&table), short_rows, above, is_outdated: false });
+        self.present = Some(CurrentTable { table: Arc::clone(&table), short_rows, above, is_outdated: false });
         table
     }
 
@@ -257,7 +257,7 @@ impl CustomerFile {
     }
 
     fn row(&mut self, StreamedRow { mut row, shape, is_above_header }: StreamedRow) -> FileRow {
-        let Some(Present { table, short_rows, above, is_outdated }) = &mut self.present else {
+        let Some(CurrentTable { table, short_rows, above, is_outdated }) = &mut self.present else {
             if row.cells.len() > 1 && !is_above_header {
                 self.note("rows that are below no column of names are searched only as texts".to_owned());
             }

@@ -30,7 +30,7 @@ pub struct Decision {
     pub by: String,
     pub at: Timestamp,
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub renews: Option<Renewed>,
+    pub renews: Option<DecisionRenewal>,
     /// Versions before 0.9.0 wrote none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub seal: Option<Hex32>,
@@ -39,7 +39,7 @@ pub struct Decision {
 /// The code that an unsealed decision had, and who has agreed to seal it.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Renewed {
+pub struct DecisionRenewal {
     pub alert: Alert,
     pub by: String,
     pub at: Timestamp,

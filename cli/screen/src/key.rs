@@ -10,8 +10,8 @@ use serde::Serialize;
 use sha2::Sha256;
 
 use crate::alert::Alert;
-use crate::answer::{Answer, Unchecked};
-use crate::cell::{FurtherCell, Reading, RowKind};
+use crate::answer::{Answer, UncheckedReason};
+use crate::cell::{CellTextStatus, FurtherCell, RowKind};
 use crate::party::{Party, Role};
 
 const PREFIX: &str = "comity-screening-key-";
@@ -118,8 +118,8 @@ impl ReceiptKey {
     /// with an unread cell has none, because nothing would show that the cell has changed since a dismissal.
     pub(crate) fn not_checked_alert(&self, customer: Hex32, answer: &Answer<'_>) -> Option<Alert> {
         let cause = answer.not_checked.filter(|_| answer.cells.iter().all(|cell| cell.unread().is_none()))?;
-        let is_doubtful = !matches!(cause, Unchecked::Name(_));
-        let cells = cells(answer).filter(|cell| is_doubtful || cell.reading == Reading::UnreadableName);
+        let is_doubtful = !matches!(cause, UncheckedReason::Name(_));
+        let cells = cells(answer).filter(|cell| is_doubtful || cell.reading == CellTextStatus::UnreadableName);
         Some(Alert::of(self.hash("not checked", &(customer, cause, Vec::from_iter(cells.map(|cell| &cell.text))))))
     }
 
@@ -131,5 +131,5 @@ impl ReceiptKey {
 /// The cells on which codes rest. The readings that only repeat a cell are left out, because released versions lack
 /// them.
 fn cells<'a>(answer: &'a Answer<'_>) -> impl Iterator<Item = &'a FurtherCell> {
-    answer.cells.iter().filter(|cell| !matches!(cell.reading, Reading::Ship | Reading::OfParty))
+    answer.cells.iter().filter(|cell| !matches!(cell.reading, CellTextStatus::Ship | CellTextStatus::OfParty))
 }

@@ -33,17 +33,17 @@ mod words;
 pub mod yente;
 
 pub use self::alert::{Alert, InvalidAlert};
-pub use self::answer::{AlertStatus, Answer, ListHit, ListNamesake, PartyName, Unchecked};
+pub use self::answer::{AlertStatus, Answer, ListHit, ListNamesake, PartyName, UncheckedReason};
 pub use self::cell::{ColumnName, FurtherCell, RowCell, RowKind};
 pub use self::customer_field::CustomerField;
 pub use self::customers::{CustomerFile, CustomerRow, CustomersError, FileRow, FileSummary, SPREADSHEET_ADVICE};
-pub use self::decision::{Decision, DecisionKind, NOT_CHECKED_DISMISSAL_DAYS, Renewed};
+pub use self::decision::{Decision, DecisionKind, DecisionRenewal, NOT_CHECKED_DISMISSAL_DAYS};
 pub use self::decisions::{Decisions, DecisionsError};
 pub use self::documents::{Documents, FinishedDocuments};
 pub use self::key::{InvalidKey, ReceiptKey};
 pub use self::left_out::{FilePart, LeftOut};
 pub use self::list_faults::{InvalidMaxAge, ListFault, ListFaultCause, MaxAge};
-pub use self::list_version::{Content, FileTimes, ListVersion};
+pub use self::list_version::{FileTimes, ListContent, ListVersion};
 pub use self::lists::{Entry, InvalidListFile, List, ListFile, ListFormat, ListInfo, Proof, StateMeasure};
 pub use self::outcome::{Gap, Heading, Interface, Outcome, OutcomeKind};
 pub use self::party::{InvalidField, Party, PartyField, Role};
@@ -51,6 +51,6 @@ pub use self::receipt::{
     AlertKind, Baseline, Changes, Difference, EarlierDecisions, EarlierResult, FileSettings, InvalidReceipt,
     NotRenewed, Receipt, ReceiptFolder, ReceiptWriter, Renewable, Renewal, Renewals, Run, WrittenReceipt, has_dwindled,
 };
-pub use self::screening::{LOWEST_MIN_SCORE, Screening, Unfinished};
+pub use self::screening::{IncompleteReason, LOWEST_MIN_SCORE, Screening};
 pub use self::tally::{Counts, Tally};
 pub use self::typed_customer::{TypedCustomer, file_in_words, file_sha256};

@@ -22,19 +22,19 @@ pub struct ListVersion {
     pub list: String,
     pub date: Option<PartialDate>,
     pub entries: usize,
-    pub content: Content,
+    pub content: ListContent,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "snake_case")]
-pub enum Content {
+pub enum ListContent {
     /// The same in every member's folder of this position.
     Agreed { federation: Hex32, size: u64, root: Hex32, withheld: Vec<EntryId> },
     /// `sha256` is empty if the list came through a pipe, which can be read only once.
     Files { format: String, sha256: Vec<Hex32> },
 }
 
-impl Content {
+impl ListContent {
     /// Hashes files that were just read. They had these times `before`.
     pub(crate) fn of_files(format: impl ToString, files: &[PathBuf], before: &FileTimes) -> Result<Self, ImportError> {
         let digest = |file: &PathBuf| {
@@ -58,8 +58,8 @@ impl fmt::Display for ListVersion {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}{}", self.list, self.date.map(|date| format!(" of {date}")).unwrap_or_default())?;
         match &self.content {
-            Content::Agreed { size, root, .. } => write!(f, " (position {size}:{root})"),
-            Content::Files { sha256, .. } => {
+            ListContent::Agreed { size, root, .. } => write!(f, " (position {size}:{root})"),
+            ListContent::Files { sha256, .. } => {
                 write!(f, " (SHA-256 {})", sha256.iter().map(Hex32::to_string).collect::<Vec<_>>().join(", "))
             }
         }

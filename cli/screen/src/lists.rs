@@ -21,7 +21,7 @@ use comity_names::OtherBirths;
 use comity_publish::ProvenList;
 use serde::Serialize;
 
-use crate::list_version::{Content, FileTimes, ListVersion};
+use crate::list_version::{FileTimes, ListContent, ListVersion};
 
 #[derive(Debug, Clone)]
 pub struct List {
@@ -58,7 +58,7 @@ pub struct ListInfo {
     /// If its authority closed it: when, and which list replaces it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ended: Option<&'static str>,
-    pub content: Content,
+    pub content: ListContent,
     /// What was not read of a firm's own list.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub notes: Vec<String>,
@@ -178,7 +178,12 @@ impl ListInfo {
     /// The name of a firm's own list.
     pub(crate) const OWN: &str = "own";
 
-    pub(crate) fn new(list: &str, date: Option<PartialDate>, entries: &[(Entry, Subject)], content: Content) -> Self {
+    pub(crate) fn new(
+        list: &str,
+        date: Option<PartialDate>,
+        entries: &[(Entry, Subject)],
+        content: ListContent,
+    ) -> Self {
         Self {
             list: list.to_owned(),
             date,
@@ -228,7 +233,7 @@ impl List {
             entries.insert(&entry.id, (Entry { merged, ..Entry::agreed(entry, text, now) }, text.screened_subject()));
         }
         let (federation, withheld) = (proven.genesis().federation(), list.withheld().cloned().collect());
-        let content = Content::Agreed { federation, size: *size, root: *root, withheld };
+        let content = ListContent::Agreed { federation, size: *size, root: *root, withheld };
         let proof = Proof {
             coalition: proven.genesis().document().name.clone(),
             cosigned: proven.cosigned(),
@@ -266,7 +271,7 @@ impl List {
             entries.push((entry, subject));
             Ok(())
         })?;
-        let content = Content::of_files(format, &all_files, &before)?;
+        let content = ListContent::of_files(format, &all_files, &before)?;
         let left_out = tally.unread_records();
         let Tally { published, other_kinds, possible_cuts, taken_out, sources, .. } = tally;
         let mut info = ListInfo {

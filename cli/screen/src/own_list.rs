@@ -9,11 +9,11 @@ use comity_import::spreadsheet::{ColumnField as _, ColumnMap, Field, Spreadsheet
 use comity_import::{Hints, ImportError, Progress};
 use comity_names::{ANY_KIND, Customer, DEFAULT_MIN_SCORE, NotChecked, OtherBirths, Screener, joint_parties};
 
-use crate::answer::Unchecked;
+use crate::answer::UncheckedReason;
 use crate::cell::FurtherCell;
 use crate::customer_field::CustomerField;
 use crate::customers::{CustomerFile, CustomerRow, CustomersError};
-use crate::list_version::{Content, FileTimes};
+use crate::list_version::{FileTimes, ListContent};
 use crate::lists::{Entry, List, ListFile, ListFormat, ListInfo, StateMeasure, digest};
 
 /// One party in a row.
@@ -53,7 +53,7 @@ fn own(file: &ListFile, now: Timestamp) -> Result<List, CustomersError> {
         let unread_cell = cells.iter().find_map(FurtherCell::unread);
         // An unread cell can be the cause of all else in its row, which is therefore counted once.
         if let Some(why) = unread_cell {
-            note(Unchecked::from(why).in_words());
+            note(UncheckedReason::from(why).in_words());
             left_out += 1;
         } else if is_missed {
             note("not read, because names need a header such as `name`".to_owned());
@@ -68,11 +68,11 @@ fn own(file: &ListFile, now: Timestamp) -> Result<List, CustomersError> {
             let as_kind =
                 |kind| without_lists.screen(&Customer { kind, ..listed.clone() }, DEFAULT_MIN_SCORE).not_checked;
             let cause = as_kind(likely_kind(&listed));
-            if let Some(cause) = doubt.or(cause.map(Unchecked::Name)) {
+            if let Some(cause) = doubt.or(cause.map(UncheckedReason::Name)) {
                 note(cause.in_words());
                 left_out += u64::from(unread_cell.is_none());
             } else if listed.kind.is_none() && as_kind(Some(SubjectKind::Person)) == Some(NotChecked::OneWord) {
-                note(Unchecked::Name(NotChecked::OneWord).in_words());
+                note(UncheckedReason::Name(NotChecked::OneWord).in_words());
             }
             let mut joint = joint_parties(&listed);
             // INVARIANT: a date that may be somebody else's excludes no customer.
@@ -92,7 +92,7 @@ fn own(file: &ListFile, now: Timestamp) -> Result<List, CustomersError> {
         return Err(summary.no_names.unwrap_or(SpreadsheetError::NoRows.into()));
     }
     let entries = entries(subjects)?;
-    let content = Content::of_files(ListFile::SPREADSHEET, &file.files(), &before)?;
+    let content = ListContent::of_files(ListFile::SPREADSHEET, &file.files(), &before)?;
     let mut info = ListInfo::new(ListInfo::OWN, None, &entries, content);
     info.left_out = left_out + summary.left_out.len() as u64;
     let problems = problems.into_iter().map(|(problem, (count, row, sheet))| {

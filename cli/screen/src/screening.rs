@@ -10,8 +10,8 @@ use comity_import::ImportError;
 use comity_names::{Customer, Hit, ListedSubject, Namesake, NotChecked, Screener, Verdict};
 use comity_system::parallel::map_in_parallel;
 
-use crate::answer::{Answer, ListHit, ListNamesake, PartyName, Unchecked};
-use crate::cell::{FurtherCell, Reading, RowKind};
+use crate::answer::{Answer, ListHit, ListNamesake, PartyName, UncheckedReason};
+use crate::cell::{CellTextStatus, FurtherCell, RowKind};
 use crate::cell_search::{self, CellSearch, PartyFindings};
 use crate::customer_field::CustomerField;
 use crate::customers::{CustomerFile, CustomerRow, CustomersError, FileRow, FileSummary};
@@ -26,7 +26,7 @@ const BATCH_ROWS: usize = 2_000;
 
 /// Why the screening of a file clears nobody, or not everybody.
 #[derive(Debug, thiserror::Error)]
-pub enum Unfinished<E> {
+pub enum IncompleteReason<E> {
     /// The answers could not be passed on.
     #[error("{0}")]
     Stopped(E),
@@ -128,7 +128,7 @@ impl Screening {
                 column: None,
                 position,
             };
-            unchecked.extend(finding.not_checked.map(|cause| (Unchecked::Name(cause), party(None))));
+            unchecked.extend(finding.not_checked.map(|cause| (UncheckedReason::Name(cause), party(None))));
             namesakes.extend(finding.namesakes.into_iter().filter_map(|Namesake { subject, born }| {
                 let Entry { list, record, primary_name, .. } = self.entries.get(subject)?;
                 Some(ListNamesake { list, record, primary_name, born })
@@ -146,12 +146,12 @@ impl Screening {
         for (at, hit) in in_cells {
             let Some(cell) = cells.get(at) else { continue };
             // A declared given name is no longer searched alone, as a text.
-            map_may_spare_hits |= cell.reading == Reading::OfParty;
+            map_may_spare_hits |= cell.reading == CellTextStatus::OfParty;
             hits.push((in_cell(at, cell, hit.holder()), hit));
         }
         let mut hits = Vec::from_iter(hits.into_iter().filter_map(|(party, hit)| self.list_hit(party, hit)));
-        for (at, cell) in cells.iter().enumerate().filter(|(_, cell)| cell.reading == Reading::UnreadableName) {
-            unchecked.push((Unchecked::Name(NotChecked::UnknownLetters), in_cell(at, cell, None)));
+        for (at, cell) in cells.iter().enumerate().filter(|(_, cell)| cell.reading == CellTextStatus::UnreadableName) {
+            unchecked.push((UncheckedReason::Name(NotChecked::UnknownLetters), in_cell(at, cell, None)));
         }
         // An unread cell comes first, because it can be the cause of all else.
         let unread_cells = cells.iter().enumerate().filter_map(|(at, cell)| Some((at, cell, cell.unread()?)));
@@ -226,14 +226,14 @@ impl Screening {
         &self,
         mut file: CustomerFile,
         mut take: impl FnMut(&mut [Answer<'_>]) -> Result<(), E>,
-    ) -> Result<FileSummary, Unfinished<E>> {
+    ) -> Result<FileSummary, IncompleteReason<E>> {
         let mut has_hits = false;
         loop {
             let mut batch = Vec::new();
             let read = file.by_ref().take(BATCH_ROWS).try_for_each(|row| row.map(|row| batch.push(row)));
             let mut answers = self.answers(&batch);
-            take(&mut answers).map_err(Unfinished::Stopped)?;
-            read.map_err(Unfinished::Read)?;
+            take(&mut answers).map_err(IncompleteReason::Stopped)?;
+            read.map_err(IncompleteReason::Read)?;
             has_hits |= answers.iter().any(|answer| !answer.hits.is_empty());
             if batch.len() < BATCH_ROWS {
                 break;
@@ -242,7 +242,7 @@ impl Screening {
         let mut summary = file.finish();
         // A file without a column of names can have hits, but it clears nobody.
         if let Some(error) = summary.no_names.take_if(|_| !has_hits) {
-            return Err(Unfinished::NoNames(error));
+            return Err(IncompleteReason::NoNames(error));
         }
         if let Some(error) = &summary.no_names {
             summary.notes.push(format!("warning: {error}, so all cells were searched only as texts"));

@@ -10,9 +10,9 @@ use comity_import::UnreadCause;
 use comity_names::list_age::FRESH_DAYS;
 use comity_names::{NotChecked, Reason, TEXT_MAX_CHARS, Verdict};
 
-use crate::answer::{AlertStatus, Answer, ListHit, ListNamesake, PartyName, Unchecked};
+use crate::answer::{AlertStatus, Answer, ListHit, ListNamesake, PartyName, UncheckedReason};
 use crate::decision::Decision;
-use crate::list_version::Content;
+use crate::list_version::ListContent;
 use crate::lists::{Entry, ListInfo};
 
 impl ListInfo {
@@ -42,7 +42,9 @@ impl ListInfo {
 
     /// Which agreed list it is, and what weakens its proof, for a report that is filed.
     pub fn provenance(&self) -> Vec<String> {
-        let (Some(proof), Content::Agreed { size, root, .. }) = (&self.proof, &self.content) else { return Vec::new() };
+        let (Some(proof), ListContent::Agreed { size, root, .. }) = (&self.proof, &self.content) else {
+            return Vec::new();
+        };
         let time = proof.cosigned.to_jiff().strftime("%F at %R UTC");
         let coalition = &proof.coalition;
         let proven = format!(
@@ -119,7 +121,7 @@ fn earlier_decision(decision: &Decision) -> String {
     format!("{state} earlier, which no longer counts: {}", decision.in_words())
 }
 
-impl Unchecked {
+impl UncheckedReason {
     /// The cause, and what to do.
     pub fn in_words(self) -> String {
         let text = match self {

@@ -14,7 +14,7 @@ use serde_json::{Map, Value, json};
 use self::example::{Example, Request, Weight};
 use self::request::{ALL_LISTS, Parameters};
 pub use self::request::{BODY_MAX_BYTES, Refusal};
-use crate::answer::{Answer, ListHit, Unchecked};
+use crate::answer::{Answer, ListHit, UncheckedReason};
 use crate::list_faults::ListFault;
 use crate::screening::Screening;
 
@@ -29,7 +29,7 @@ pub struct Service {
 }
 
 /// The answer of `/entities`.
-pub enum Fetched {
+pub enum EntityResponse {
     /// As JSON.
     Entity(Value),
     /// The id of the entry that has replaced it.
@@ -87,11 +87,13 @@ impl Service {
     }
 
     /// `GET /entities/{id}?{query}`.
-    pub fn entity(&self, id: &str, query: &str) -> Result<Fetched, Refusal> {
+    pub fn entity(&self, id: &str, query: &str) -> Result<EntityResponse, Refusal> {
         let (entry, subject) = self.by_id.get(id).and_then(|at| self.screening.entry(*at)).ok_or(Refusal::NoEntity)?;
         Ok(match entities::id(entry) {
-            own if own == id => Fetched::Entity(entities::of(entry, subject, Parameters::of(query).is_nested()).into()),
-            own => Fetched::MergedInto(own),
+            own if own == id => {
+                EntityResponse::Entity(entities::of(entry, subject, Parameters::of(query).is_nested()).into())
+            }
+            own => EntityResponse::MergedInto(own),
         })
     }
 
@@ -141,7 +143,7 @@ impl Service {
             let has_kind = row.parties.iter().any(|party| party.customer.kind.is_some());
             let mut answer = self.screening.answer_down_to(row, cutoff);
             // One word is too little for a person, but it was compared with all other kinds.
-            let is_firm = !has_kind && answer.not_checked == Some(Unchecked::Name(NotChecked::OneWord));
+            let is_firm = !has_kind && answer.not_checked == Some(UncheckedReason::Name(NotChecked::OneWord));
             is_checked |=
                 weight == Weight::Number || (weight == Weight::Name && (answer.not_checked.is_none() || is_firm));
             answer.not_checked = answer.not_checked.filter(|_| matches!(weight, Weight::Name | Weight::Text));

@@ -9,8 +9,8 @@ use comity_core::values::edtf::DateRange;
 use comity_import::text::Encoding;
 use comity_import::{DayOrder, Hints, Progress, spreadsheet};
 use comity_screen::{
-    Answer, CustomerFile, CustomerRow, CustomersError, FileSettings, FileSummary, ReceiptWriter, Screening,
-    TypedCustomer, Unfinished, WrittenReceipt, file_in_words, file_sha256,
+    Answer, CustomerFile, CustomerRow, CustomersError, FileSettings, FileSummary, IncompleteReason, ReceiptWriter,
+    Screening, TypedCustomer, WrittenReceipt, file_in_words, file_sha256,
 };
 use indicatif::ProgressBar;
 
@@ -244,9 +244,9 @@ impl Customers {
         });
         bar.finish_and_clear();
         screened.map_err(|unfinished| match unfinished {
-            Unfinished::Stopped(failure) => failure,
-            Unfinished::NoNames(error) => refusal(&path, error),
-            Unfinished::Read(_) => Failure::error(unfinished).next("correct the file, and repeat this"),
+            IncompleteReason::Stopped(failure) => failure,
+            IncompleteReason::NoNames(error) => refusal(&path, error),
+            IncompleteReason::Read(_) => Failure::error(unfinished).next("correct the file, and repeat this"),
         })
     }
 }

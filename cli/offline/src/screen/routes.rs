@@ -11,7 +11,7 @@ use axum::http::{HeaderMap, StatusCode, header};
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::{IntoResponse as _, Redirect, Response};
 use axum::routing::{get, post};
-use comity_screen::yente::{BODY_MAX_BYTES, Fetched, Refusal, Service};
+use comity_screen::yente::{BODY_MAX_BYTES, EntityResponse, Refusal, Service};
 use comity_screen::{ListFault, MaxAge};
 use serde_json::{Value, json};
 use tokio::sync::watch;
@@ -109,8 +109,8 @@ async fn matches(
 async fn entity(State(served): ServedListsState, Path(id): Path<String>, RawQuery(query): RawQuery) -> Response {
     let query = query.unwrap_or_default();
     match served.borrow().service.entity(&id, &query) {
-        Ok(Fetched::Entity(entity)) => answer(StatusCode::OK, &entity),
-        Ok(Fetched::MergedInto(id)) => {
+        Ok(EntityResponse::Entity(entity)) => answer(StatusCode::OK, &entity),
+        Ok(EntityResponse::MergedInto(id)) => {
             Redirect::permanent(format!("/entities/{id}?{query}").trim_end_matches('?')).into_response()
         }
         Err(refusal) => refused(&refusal),

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use comity_core::Timestamp;
 use comity_core::official::designation::LostSource;
 use comity_publish::{INDEX, ProvenList};
-use comity_screen::{Content, FileTimes, List, ListFile, ListFormat, has_dwindled};
+use comity_screen::{FileTimes, List, ListContent, ListFile, ListFormat, has_dwindled};
 
 use super::lists::{self, Folder};
 use crate::failure::Failure;
@@ -27,7 +27,7 @@ pub(super) struct WatchedList {
     source: Source,
     pub(super) list: List,
     /// What it had before its present contents.
-    former: Vec<Content>,
+    former: Vec<ListContent>,
     /// What was printed when its proof was checked.
     pub(super) about_proof: Vec<String>,
     /// What the last attempt to read saw, and what the last look saw.
@@ -103,7 +103,7 @@ impl Source {
     /// INVARIANT: a served list is never replaced by an earlier position, or by a file that may be an earlier one.
     async fn read(
         &self,
-        served: Option<(&List, &[Content])>,
+        served: Option<(&List, &[ListContent])>,
         now: Timestamp,
         session: &mut Session<'_>,
     ) -> Result<(List, Vec<String>), Failure> {
@@ -141,7 +141,7 @@ impl Source {
 }
 
 /// Why a file may not replace the list in use. A firm may shorten its own list, and undo a change.
-fn setback(list: &List, served: &List, former: &[Content], is_official: bool) -> Option<String> {
+fn setback(list: &List, served: &List, former: &[ListContent], is_official: bool) -> Option<String> {
     if let Some(LostSource { name, rows, before }) = list.lost_source(served) {
         return Some(format!("has only {rows} of the {before} rows of its source `{name}`"));
     }
@@ -163,8 +163,8 @@ fn setback(list: &List, served: &List, former: &[Content], is_official: bool) ->
     Some(problem.to_owned())
 }
 
-fn continues(proven: &ProvenList, served: &Content) -> bool {
-    let Content::Agreed { size, root, withheld, .. } = served else { return false };
+fn continues(proven: &ProvenList, served: &ListContent) -> bool {
+    let ListContent::Agreed { size, root, withheld, .. } = served else { return false };
     let list = &proven.list().list;
     proven.root_at(*size) == Some(*root) && withheld.iter().all(|entry| list.is_annulled(entry))
 }

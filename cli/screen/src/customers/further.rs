@@ -9,10 +9,10 @@ use comity_core::subjects::subject::CountryCode;
 use comity_import::{UnreadCause, is_formula_error};
 use comity_names::{TEXT_MAX_CHARS, is_unreadable};
 
-use super::layout::{Content, Layout, LayoutColumn};
+use super::layout::{ColumnMeaning, Layout, LayoutColumn};
 use super::name_cells::NAME_PART_WORDS;
 use super::table::RowReading;
-use crate::cell::{ColumnName, FurtherCell, Reading};
+use crate::cell::{CellTextStatus, ColumnName, FurtherCell};
 use crate::customer_field::CustomerField as Field;
 use crate::party::{Party, Role};
 
@@ -21,10 +21,10 @@ use crate::party::{Party, Role};
 pub(super) fn headers(layout: &Layout) -> Vec<FurtherCell> {
     let cell = |name: &ColumnName, text: String| {
         let column = Arc::new(ColumnName { column: name.column.clone(), header: String::new() });
-        FurtherCell::new(text, column, Reading::Text)
+        FurtherCell::new(text, column, CellTextStatus::Text)
     };
     let mut cells = Vec::new();
-    for column in layout.columns.values().filter(|it| it.content != Content::Declared(Field::Ignore)) {
+    for column in layout.columns.values().filter(|it| it.content != ColumnMeaning::Declared(Field::Ignore)) {
         cells.extend(column.name.header.contains(' ').then(|| cell(&column.name, column.name.header.clone())));
     }
     for party in &layout.parties {
@@ -42,9 +42,9 @@ pub(super) fn unread(
     columns: impl Iterator<Item = (usize, UnreadCause)>,
 ) -> Vec<FurtherCell> {
     let cell = |(at, why): (usize, UnreadCause)| {
-        FurtherCell::new(row.get(at).cloned().unwrap_or_default(), layout.column_name(at), Reading::Unread(why))
+        FurtherCell::new(row.get(at).cloned().unwrap_or_default(), layout.column_name(at), CellTextStatus::Unread(why))
     };
-    columns.filter(|(at, _)| layout.content(*at) != Content::Declared(Field::Ignore)).map(cell).collect()
+    columns.filter(|(at, _)| layout.content(*at) != ColumnMeaning::Declared(Field::Ignore)).map(cell).collect()
 }
 
 /// Single cells come before joined ones.
@@ -52,18 +52,18 @@ pub(super) fn cells(layout: &Layout, row: &[String], read: &RowReading<'_>) -> V
     let mut cells = Vec::new();
     for (at, text) in row.iter().enumerate().filter(|(_, text)| !text.is_empty()) {
         let Some(column) = layout.columns.get(&at) else {
-            cells.push(FurtherCell::new(text.clone(), layout.column_name(at), Reading::Text));
+            cells.push(FurtherCell::new(text.clone(), layout.column_name(at), CellTextStatus::Text));
             continue;
         };
         let party = read.party_of(column);
-        let varies = column.content == Content::Declared(Field::Varies);
+        let varies = column.content == ColumnMeaning::Declared(Field::Varies);
         let cell =
             |reading| FurtherCell { party, varies, ..FurtherCell::new(text.clone(), layout.column_name(at), reading) };
         if let Some(reading) = reading(column, text, party.and_then(|at| read.parties.get(at))) {
-            cells.extend(column.suggested.craft.then(|| cell(Reading::Craft)));
+            cells.extend(column.suggested.craft.then(|| cell(CellTextStatus::Craft)));
             cells.push(cell(reading));
         }
-        cells.extend(column.suggested.ships.then(|| cell(Reading::Ship)));
+        cells.extend(column.suggested.ships.then(|| cell(CellTextStatus::Ship)));
     }
     cells.extend(lines(layout, row));
     cells.extend(neighbours(layout, row));
@@ -76,7 +76,7 @@ pub(super) fn cells(layout: &Layout, row: &[String], read: &RowReading<'_>) -> V
 }
 
 /// How a cell is searched, if it needs a search. `party` has got the values of its column.
-fn reading(column: &LayoutColumn, text: &str, party: Option<&Party>) -> Option<Reading> {
+fn reading(column: &LayoutColumn, text: &str, party: Option<&Party>) -> Option<CellTextStatus> {
     let is_declared = column.content.is_declared();
     let is_short = text.chars().nth(TEXT_MAX_CHARS).is_none();
     let has_name = |is_it: &dyn Fn(&str) -> bool| party.is_some_and(|party| party.names().any(is_it));
@@ -91,22 +91,22 @@ fn reading(column: &LayoutColumn, text: &str, party: Option<&Party>) -> Option<R
     if is_screened_as_name && is_short {
         // A column of companies can have anybody, and a company's name is compared only with those of its kind.
         let is_company = party.is_some_and(|party| party.role == Role::Company);
-        return (!is_declared || is_company).then_some(Reading::OfParty);
+        return (!is_declared || is_company).then_some(CellTextStatus::OfParty);
     }
     Some(match column.suggested.names {
-        true if is_unreadable(text) || is_formula_error(text) => Reading::UnreadableName,
-        true => Reading::Name,
-        false => Reading::Text,
+        true if is_unreadable(text) || is_formula_error(text) => CellTextStatus::UnreadableName,
+        true => CellTextStatus::Name,
+        false => CellTextStatus::Text,
     })
 }
 
 /// These cells as one text, if several of them are filled.
 fn filled(layout: &Layout, row: &[String], places: impl Iterator<Item = usize>) -> Option<FurtherCell> {
     let filled = Vec::from_iter(places.filter(|at| row.get(*at).is_some_and(|text| !text.is_empty())));
-    (filled.len() > 1).then(|| joined(layout, row, &filled, Reading::Lines))
+    (filled.len() > 1).then(|| joined(layout, row, &filled, CellTextStatus::Lines))
 }
 
-fn joined(layout: &Layout, row: &[String], places: &[usize], reading: Reading) -> FurtherCell {
+fn joined(layout: &Layout, row: &[String], places: &[usize], reading: CellTextStatus) -> FurtherCell {
     let texts = Vec::from_iter(places.iter().filter_map(|at| row.get(*at)).map(String::as_str));
     let names = Vec::from_iter(places.iter().map(|at| layout.column_name(*at)));
     let column = Arc::new(ColumnName::joined(names.iter().map(Arc::as_ref)));
@@ -114,7 +114,7 @@ fn joined(layout: &Layout, row: &[String], places: &[usize], reading: Reading) -
 }
 
 fn any_varies(layout: &Layout, places: &[usize]) -> bool {
-    places.iter().any(|at| layout.content(*at) == Content::Declared(Field::Varies))
+    places.iter().any(|at| layout.content(*at) == ColumnMeaning::Declared(Field::Varies))
 }
 
 /// A line can end between two words, or within one.
@@ -126,7 +126,7 @@ fn lines(layout: &Layout, row: &[String]) -> Vec<FurtherCell> {
         if lines.len() > 1 && lines.iter().any(|line| line.contains(char::is_alphabetic)) {
             cells.extend([" ", ""].map(|joint| FurtherCell {
                 varies: any_varies(layout, places),
-                ..FurtherCell::new(lines.join(joint), Arc::clone(column), Reading::Lines)
+                ..FurtherCell::new(lines.join(joint), Arc::clone(column), CellTextStatus::Lines)
             }));
         }
     }
@@ -139,7 +139,7 @@ fn neighbours(layout: &Layout, row: &[String]) -> Vec<FurtherCell> {
     let firsts = (0..row.len()).filter(|at| is_part(*at));
     let groups = firsts.flat_map(|at| [vec![at, at + 1], vec![at, at + 2], vec![at, at + 1, at + 2]]);
     let names = groups.filter(|places| places.iter().all(|at| is_part(*at)));
-    names.map(|places| joined(layout, row, &places, Reading::Neighbours)).collect()
+    names.map(|places| joined(layout, row, &places, CellTextStatus::Neighbours)).collect()
 }
 
 fn may_be_name_part(text: &str) -> bool {

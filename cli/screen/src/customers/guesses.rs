@@ -57,7 +57,7 @@ const LASTING: &str = "birth born dob geb naiss incorporat found regist";
 
 /// Whether the cells of a column differ from day to day.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Varying {
+pub(super) enum ColumnVariation {
     /// It has amounts, or the days of payments.
     Surely,
     /// It has dates, which could also be those of birth.
@@ -143,16 +143,16 @@ pub(super) fn has_ships(header: &str) -> bool {
         || header_key(header) == "mv"
 }
 
-pub(super) fn varying(header: &str) -> Option<Varying> {
+pub(super) fn varying(header: &str) -> Option<ColumnVariation> {
     let key = header_key(header);
     let words = header_words(header);
     let has = |list: &str| words.iter().any(|word| is_in(list, word));
     if LASTING.split(' ').any(|stem| key.contains(stem)) {
         None
     } else if has(OF_PAYMENTS) || (has("date") && has(PAYMENT_DAYS)) {
-        Some(Varying::Surely)
+        Some(ColumnVariation::Surely)
     } else {
-        has("date datum").then_some(Varying::Perhaps)
+        has("date datum").then_some(ColumnVariation::Perhaps)
     }
 }
 

@@ -1,6 +1,6 @@
 //! What each column of a table has, as types. Rows are read by this alone, and a header only names a hit's place.
 //!
-//! INVARIANT: only a [`Content::Declared`] column can exclude a subject or carry a dismissal. Every other column is
+//! INVARIANT: only a [`ColumnMeaning::Declared`] column can exclude a subject or carry a dismissal. Every other column is
 //! searched as a text, whatever else is done with it.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -29,7 +29,7 @@ pub(super) struct Layout {
 #[derive(Debug)]
 pub(super) struct LayoutColumn {
     pub(super) name: Arc<ColumnName>,
-    pub(super) content: Content,
+    pub(super) content: ColumnMeaning,
     /// The positions among the parties of those whose data it may have.
     pub(super) owners: Vec<usize>,
     /// Whether it names no role, so that its values go to the row's first party if no owner is named.
@@ -38,11 +38,11 @@ pub(super) struct LayoutColumn {
     pub(super) is_owner_unsure: bool,
     /// The order of day and month in its dates, where that is known.
     pub(super) day_order: Option<DayOrder>,
-    pub(super) suggested: Suggested,
+    pub(super) suggested: SuggestedSearches,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Content {
+pub(super) enum ColumnMeaning {
     /// A map or comity's own name says what it has, and whose that is.
     Declared(Field),
     Guessed(Field),
@@ -51,7 +51,7 @@ pub(super) enum Content {
 
 /// The further ways in which the cells of a column are searched.
 #[derive(Debug, Clone, Copy, Default)]
-pub(super) struct Suggested {
+pub(super) struct SuggestedSearches {
     pub(super) names: bool,
     /// Each cell is the name of a ship or an aircraft.
     pub(super) craft: bool,
@@ -79,7 +79,7 @@ pub(super) struct NameColumn {
     pub(super) suffix: Option<u8>,
 }
 
-impl Content {
+impl ColumnMeaning {
     pub(super) fn field(self) -> Option<Field> {
         match self {
             Self::Declared(field) | Self::Guessed(field) => Some(field),
@@ -99,8 +99,8 @@ impl Content {
 
 impl Layout {
     /// A cell beyond the last header has unknown content.
-    pub(super) fn content(&self, at: usize) -> Content {
-        self.columns.get(&at).map_or(Content::Unknown, |column| column.content)
+    pub(super) fn content(&self, at: usize) -> ColumnMeaning {
+        self.columns.get(&at).map_or(ColumnMeaning::Unknown, |column| column.content)
     }
 
     pub(super) fn column_name(&self, at: usize) -> Arc<ColumnName> {

@@ -8,12 +8,12 @@ use crate::customer_field::CustomerField as Field;
 use crate::party::PartyField;
 
 /// A column of names with its field.
-type Named<'a> = (&'a HeaderColumn, PartyField);
+type NameFieldColumn<'a> = (&'a HeaderColumn, PartyField);
 
 /// Joins the columns that have the same role and number. The plain holder comes first.
 pub(super) fn of_columns(columns: &[HeaderColumn]) -> Vec<PartyColumns> {
     let names = columns.iter().filter_map(|column| Some((column, column.field.filter(|it| it.field.is_name())?)));
-    let mut groups: Vec<Vec<Named<'_>>> = Vec::new();
+    let mut groups: Vec<Vec<NameFieldColumn<'_>>> = Vec::new();
     for (column, field) in names {
         match groups.iter_mut().find(|group| group.iter().any(|(_, other)| other.party() == field.party())) {
             Some(group) => group.push((column, field)),
@@ -26,8 +26,8 @@ pub(super) fn of_columns(columns: &[HeaderColumn]) -> Vec<PartyColumns> {
     parties
 }
 
-fn party(names: &[Named<'_>]) -> Option<PartyColumns> {
-    let name_column = |(column, of): &Named<'_>| {
+fn party(names: &[NameFieldColumn<'_>]) -> Option<PartyColumns> {
+    let name_column = |(column, of): &NameFieldColumn<'_>| {
         let suffix = column.header.split(|c: char| !c.is_ascii_digit()).find_map(|digits| digits.parse().ok());
         NameColumn { at: column.at, field: of.field, suffix }
     };
@@ -36,8 +36,8 @@ fn party(names: &[Named<'_>]) -> Option<PartyColumns> {
 }
 
 /// Divides `First name, Last name, First name, Last name` into two people.
-fn people(names: Vec<Named<'_>>) -> Vec<Vec<Named<'_>>> {
-    let mut people: Vec<Vec<Named<'_>>> = Vec::new();
+fn people(names: Vec<NameFieldColumn<'_>>) -> Vec<Vec<NameFieldColumn<'_>>> {
+    let mut people: Vec<Vec<NameFieldColumn<'_>>> = Vec::new();
     for name in names {
         match people.last_mut().filter(|last| !begins_next_person(last, name)) {
             Some(last) => last.push(name),
@@ -53,7 +53,7 @@ fn people(names: Vec<Named<'_>>) -> Vec<Vec<Named<'_>>> {
     people
 }
 
-fn begins_next_person(last: &[Named<'_>], (column, of): Named<'_>) -> bool {
+fn begins_next_person(last: &[NameFieldColumn<'_>], (column, of): NameFieldColumn<'_>) -> bool {
     let fields = || last.iter().map(|(_, of)| of.field);
     let has_family = fields().any(|field| field == Field::FamilyName);
     let first_part = fields().find(|field| *field != Field::Name).filter(|_| has_family);
@@ -62,7 +62,7 @@ fn begins_next_person(last: &[Named<'_>], (column, of): Named<'_>) -> bool {
 }
 
 /// Whether these columns have given names and something more.
-fn is_whole(person: &[Named<'_>]) -> bool {
+fn is_whole(person: &[NameFieldColumn<'_>]) -> bool {
     let given = person.iter().filter(|(_, of)| of.field == Field::GivenNames).count();
     0 < given && given < person.len()
 }

@@ -6,7 +6,7 @@ use comity_core::text::shown_text::one_line;
 use comity_import::{Grid, GridRow, letters};
 use serde_json::Value;
 
-use super::guesses::{Varying, varying};
+use super::guesses::{ColumnVariation, varying};
 use super::headers::{HeaderColumn, Source};
 use super::layout::Layout;
 use crate::customer_field::CustomerField as Field;
@@ -112,8 +112,10 @@ fn proposal(sample: &Grid, column: &HeaderColumn, layout: &Layout) -> Proposal {
     let Some(of) = column.field.or_else(|| has_ibans(sample, column.at).then(|| Field::Account.into())) else {
         let varies = Field::Varies.into();
         return match varying(header) {
-            Some(Varying::Surely) => Proposal::Settled(varies),
-            Some(Varying::Perhaps) => Proposal::Asked { text: MAY_VARY.to_owned(), line: commented(header, varies) },
+            Some(ColumnVariation::Surely) => Proposal::Settled(varies),
+            Some(ColumnVariation::Perhaps) => {
+                Proposal::Asked { text: MAY_VARY.to_owned(), line: commented(header, varies) }
+            }
             None => Proposal::Unknown,
         };
     };

@@ -8,7 +8,7 @@ use comity_import::{Grid, Hints, letters};
 
 use super::guesses;
 use super::headers::{HeaderColumn, Source};
-use super::layout::{Content, Layout, LayoutColumn, PartyColumns, Suggested};
+use super::layout::{ColumnMeaning, Layout, LayoutColumn, PartyColumns, SuggestedSearches};
 use super::looks::is_other_header;
 use super::parties;
 use crate::cell::ColumnName;
@@ -50,11 +50,11 @@ pub(super) fn layout(sample: &Grid, columns: &[HeaderColumn], hints: &Hints) -> 
 
 impl Columns<'_> {
     /// What a column counts as, and whose data it may have.
-    fn content(&self, column: &HeaderColumn) -> (Content, Vec<usize>) {
-        let Some(of) = column.field else { return (Content::Unknown, Vec::new()) };
+    fn content(&self, column: &HeaderColumn) -> (ColumnMeaning, Vec<usize>) {
+        let Some(of) = column.field else { return (ColumnMeaning::Unknown, Vec::new()) };
         let declared_if = |holds: bool| match holds && column.is_declared() {
-            true => Content::Declared(of.field),
-            false => Content::Guessed(of.field),
+            true => ColumnMeaning::Declared(of.field),
+            false => ColumnMeaning::Guessed(of.field),
         };
         let named = self.parties_where(|party| party.of.party() == of.party());
         match of.field {
@@ -62,8 +62,8 @@ impl Columns<'_> {
                 let own = self.parties_where(|party| party.names.iter().any(|name| name.at == column.at));
                 (declared_if(self.is_one_declared_party(&own)), own)
             }
-            Field::Kind | Field::BirthDate if self.excludes(column) => (Content::Declared(of.field), named),
-            Field::Kind | Field::BirthDate => (Content::Guessed(of.field), self.supported(of)),
+            Field::Kind | Field::BirthDate if self.excludes(column) => (ColumnMeaning::Declared(of.field), named),
+            Field::Kind | Field::BirthDate => (ColumnMeaning::Guessed(of.field), self.supported(of)),
             Field::Account => {
                 // A map of a table with one party need not repeat that party's role.
                 let is_of_only_party = of.role.is_none() && column.source == Source::Map && self.parties.len() == 1;
@@ -137,9 +137,9 @@ fn column_name(sample: &Grid, column: &HeaderColumn) -> ColumnName {
     ColumnName { column: letters(column.at), header }
 }
 
-fn suggested(column: &HeaderColumn, content: Content, name_parts: &BTreeSet<Vec<usize>>) -> Suggested {
-    if content == Content::Declared(Field::Ignore) {
-        return Suggested::default();
+fn suggested(column: &HeaderColumn, content: ColumnMeaning, name_parts: &BTreeSet<Vec<usize>>) -> SuggestedSearches {
+    if content == ColumnMeaning::Declared(Field::Ignore) {
+        return SuggestedSearches::default();
     }
     let header = column.header.as_str();
     let craft = guesses::is_of_craft(header);
@@ -150,7 +150,7 @@ fn suggested(column: &HeaderColumn, content: Content, name_parts: &BTreeSet<Vec<
         false => content.field().is_some_and(Field::is_name),
     };
     let former_surnames = content.is_free_text() && guesses::is_former_surname(header);
-    Suggested { names: craft || has_names, craft, ships: guesses::has_ships(header), former_surnames }
+    SuggestedSearches { names: craft || has_names, craft, ships: guesses::has_ships(header), former_surnames }
 }
 
 /// The groups of columns whose headers differ only in their numbers, each in the order of these.
@@ -171,7 +171,7 @@ fn numbered(columns: &[HeaderColumn]) -> Vec<Vec<&HeaderColumn>> {
 /// The groups of columns of free text whose headers differ only in the part of a name. Given names come first.
 fn name_parts(columns: &[HeaderColumn]) -> BTreeSet<Vec<usize>> {
     let mut people = BTreeMap::<String, BTreeSet<(Field, usize)>>::new();
-    let is_free = |field: Field| Content::Declared(field).is_free_text();
+    let is_free = |field: Field| ColumnMeaning::Declared(field).is_free_text();
     for column in columns.iter().filter(|column| column.field.is_none_or(|it| is_free(it.field))) {
         for (whose, part) in guesses::as_name_part(&column.header) {
             people.entry(whose).or_default().insert((part, column.at));

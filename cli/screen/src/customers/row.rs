@@ -8,8 +8,8 @@ use comity_names::Customer;
 
 use super::table::{RowReading, Table};
 use super::{doubts, further, looks};
-use crate::answer::Unchecked;
-use crate::cell::{FurtherCell, Reading, RowCell, RowKind};
+use crate::answer::UncheckedReason;
+use crate::cell::{CellTextStatus, FurtherCell, RowCell, RowKind};
 use crate::customer_field::CustomerField as Field;
 use crate::party::Party;
 
@@ -37,7 +37,7 @@ pub struct CustomerRow {
     /// The first such value of each field, where it is known.
     pub first_unread: BTreeMap<Field, String>,
     /// Why its cells may be in the wrong columns.
-    pub doubt: Option<Unchecked>,
+    pub doubt: Option<UncheckedReason>,
 }
 
 impl From<Customer> for CustomerRow {
@@ -78,7 +78,8 @@ impl FileRow {
         let place = CustomerRow { sheet: self.sheet.clone(), row: Some(row.number), kind: *kind, ..Default::default() };
         match kind {
             RowKind::SheetName => {
-                let cells = row.cells.iter().map(|name| FurtherCell::new(name.clone(), Arc::default(), Reading::Text));
+                let cells =
+                    row.cells.iter().map(|name| FurtherCell::new(name.clone(), Arc::default(), CellTextStatus::Text));
                 CustomerRow { id: Some("sheet".to_owned()), row: None, cells: cells.collect(), ..place }
             }
             RowKind::Header => {
@@ -92,7 +93,7 @@ impl FileRow {
                 let no_table = Table::default();
                 let whole_line = self.with_reading(&no_table, RowReading::new(&no_table, row), place);
                 let parties = RowReading::new(table, &GridRow::default()).with_parties().parties;
-                CustomerRow { parties, doubt: Some(Unchecked::BrokenRow), ..whole_line }
+                CustomerRow { parties, doubt: Some(UncheckedReason::BrokenRow), ..whole_line }
             }
             RowKind::Customer => {
                 let mut reading = RowReading::new(table, row).with_parties();
@@ -114,12 +115,12 @@ impl FileRow {
         CustomerRow { id, reference, parties, cells, rest, unread, first_unread, ..place }
     }
 
-    fn doubt(&self) -> Option<Unchecked> {
+    fn doubt(&self) -> Option<UncheckedReason> {
         if self.shape == Shape::Broken {
-            return Some(Unchecked::BrokenRow);
+            return Some(UncheckedReason::BrokenRow);
         }
         let is_doubtful =
             self.is_doubtful || doubts::is_doubtful(&self.table.layout, &self.row, self.shape, self.short_rows);
-        is_doubtful.then_some(Unchecked::DoubtfulRow)
+        is_doubtful.then_some(UncheckedReason::DoubtfulRow)
     }
 }

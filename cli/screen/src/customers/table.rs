@@ -7,7 +7,7 @@ use comity_import::spreadsheet::{self, header_key, known};
 use comity_import::{Grid, GridRow, is_formula_error};
 use comity_names::Customer;
 
-use super::layout::{Content, Layout, LayoutColumn, PartyColumns};
+use super::layout::{ColumnMeaning, Layout, LayoutColumn, PartyColumns};
 use super::looks::may_be_name;
 use super::name_cells::{add_other_names, name, surnames};
 use crate::cell::RowCell;
@@ -204,7 +204,7 @@ impl<'a> RowReading<'a> {
     fn accounts(&self, party: usize) -> Vec<String> {
         let layout = &self.table.layout;
         let may_name_bank = |at: &usize| match layout.columns.get(at) {
-            Some(LayoutColumn { content: Content::Declared(field), owners, .. }) => {
+            Some(LayoutColumn { content: ColumnMeaning::Declared(field), owners, .. }) => {
                 !matches!(field, Field::Id | Field::Varies) && !owners.contains(&party)
             }
             _ => true,

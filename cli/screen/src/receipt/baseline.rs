@@ -9,7 +9,7 @@ use comity_core::values::canonical::Hex32;
 use serde::Serialize;
 
 use super::lines::{CustomerLine, HitLine, Run};
-use super::losses::Extent;
+use super::losses::ScreeningExtent;
 use super::reader::{InvalidReceipt, Receipt};
 use crate::alert::Alert;
 use crate::answer::{AlertStatus, Answer};
@@ -28,7 +28,7 @@ pub struct Baseline {
     /// The customers with a hit that were not checked again with the same data.
     absent: BTreeSet<Hex32>,
     /// What the earlier screening had, or should have had.
-    due: Extent,
+    due: ScreeningExtent,
     accepts_losses: bool,
     /// How many customers could be checked.
     checked: u64,
@@ -74,7 +74,7 @@ impl Baseline {
             line.hits.into_iter().for_each(|hit| hits.entry(hit.alert).or_insert((hit, 0)).1 += 1);
         }
         let absent = missing.values().copied().collect();
-        let due = receipt.due.unwrap_or_else(|| Extent::of(checked_before, &receipt.run.lists));
+        let due = receipt.due.unwrap_or_else(|| ScreeningExtent::of(checked_before, &receipt.run.lists));
         Ok(Self {
             run: receipt.run,
             hits,
@@ -135,13 +135,13 @@ impl Baseline {
     }
 
     /// Returns the changes, and the extent that the next screening must reach if this one has lost something.
-    pub(super) fn finish(self, now: &Run, decisions: &Decisions) -> (Changes, Option<Extent>) {
+    pub(super) fn finish(self, now: &Run, decisions: &Decisions) -> (Changes, Option<ScreeningExtent>) {
         let gone = self.missing.iter().map(|(&alert, customer)| Gone {
             alert,
             same_customer: !self.absent.contains(customer),
             confirmed: decisions.get(DecisionKind::Confirmation, alert).is_some(),
         });
-        let (mut losses, due) = self.due.losses(&Extent::of(self.checked, &now.lists));
+        let (mut losses, due) = self.due.losses(&ScreeningExtent::of(self.checked, &now.lists));
         let advice = if self.accepts_losses { "accepted" } else { "check that nothing is missing" };
         let warnings = losses.iter().map(|loss| format!("{loss}: {advice}")).chain(self.warnings(now)).collect();
         losses.retain(|_| !self.accepts_losses);

@@ -10,7 +10,7 @@ use comity_names::Verdict;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 
-use super::losses::Extent;
+use super::losses::ScreeningExtent;
 use crate::alert::Alert;
 use crate::answer::Answer;
 use crate::cell::RowKind;
@@ -157,7 +157,7 @@ pub(super) struct EndLine {
     pub(super) left_out: BTreeSet<LeftOut>,
     /// If this screening has lost customers or entries: the extent that the next one must reach.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(super) due: Option<Extent>,
+    pub(super) due: Option<ScreeningExtent>,
 }
 
 /// The hash of the lines so far. Their ends count as line feeds, so that a copy through Windows stays valid.

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use comity_core::values::edtf::PartialDate;
 use serde::{Deserialize, Serialize};
 
-use crate::list_version::{Content, ListVersion};
+use crate::list_version::{ListContent, ListVersion};
 use crate::words::list_title;
 
 /// More of a loss is no ordinary change.
@@ -16,7 +16,7 @@ const LOSS_MAX_PERCENT: u64 = 5;
 /// How much a screening had.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct Extent {
+pub(super) struct ScreeningExtent {
     /// Those that could be checked.
     customers: u64,
     lists: BTreeMap<String, ListExtent>,
@@ -37,14 +37,14 @@ pub fn has_dwindled(before: u64, after: u64) -> bool {
     before.saturating_sub(after) * 100 > before * LOSS_MAX_PERCENT
 }
 
-impl Extent {
+impl ScreeningExtent {
     pub(super) fn of(customers: u64, versions: &[ListVersion]) -> Self {
         let mut lists = BTreeMap::<String, ListExtent>::new();
         for version in versions {
             let list = lists.entry(version.list.clone()).or_default();
             list.records += version.entries as u64;
             list.date = list.date.max(version.date);
-            if let Content::Agreed { size, .. } = version.content {
+            if let ListContent::Agreed { size, .. } = version.content {
                 list.position = Some(size);
             }
         }
@@ -91,12 +91,12 @@ impl ListExtent {
 mod tests {
     use super::*;
 
-    fn extent(customers: u64, lists: &[(&str, usize, &str)]) -> Extent {
+    fn extent(customers: u64, lists: &[(&str, usize, &str)]) -> ScreeningExtent {
         let version = |&(list, entries, date): &(&str, usize, &str)| {
-            let content = Content::Files { format: String::new(), sha256: Vec::new() };
+            let content = ListContent::Files { format: String::new(), sha256: Vec::new() };
             ListVersion { list: list.to_owned(), date: date.parse().ok(), entries, content }
         };
-        Extent::of(customers, &Vec::from_iter(lists.iter().map(version)))
+        ScreeningExtent::of(customers, &Vec::from_iter(lists.iter().map(version)))
     }
 
     #[test]

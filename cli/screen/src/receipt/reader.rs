@@ -11,7 +11,7 @@ use comity_core::values::canonical;
 use comity_names::MATCHER_VERSION;
 
 use super::lines::{CustomerLine, EndLine, FORMAT, Run, Seal};
-use super::losses::Extent;
+use super::losses::ScreeningExtent;
 use crate::answer::Answer;
 use crate::cell::RowKind;
 use crate::key::ReceiptKey;
@@ -29,7 +29,7 @@ pub struct Receipt {
     pub run: Run,
     pub customers: u64,
     pub left_out: BTreeSet<LeftOut>,
-    pub(super) due: Option<Extent>,
+    pub(super) due: Option<ScreeningExtent>,
     /// How many of the customers were found again so far.
     pub compared: u64,
     /// How many of their hits were dismissed at the time.

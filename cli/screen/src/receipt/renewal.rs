@@ -17,7 +17,7 @@ use super::reader::{InvalidReceipt, Receipt};
 use crate::alert::Alert;
 use crate::answer::{Answer, ListHit};
 use crate::cell::RowKind;
-use crate::decision::{Decision, DecisionKind, Renewed};
+use crate::decision::{Decision, DecisionKind, DecisionRenewal};
 use crate::decisions::Decisions;
 use crate::key::ReceiptKey;
 use crate::lists::ListInfo;
@@ -27,7 +27,7 @@ use crate::words::record_in_words;
 pub struct Renewal {
     key: ReceiptKey,
     /// By their earlier codes.
-    waiting: BTreeMap<Alert, Waiting>,
+    waiting: BTreeMap<Alert, PendingRenewal>,
     /// The earlier codes in the line of each customer, counted from 0.
     by_customer: BTreeMap<u64, Vec<Alert>>,
     /// The lists that are exactly those of the receipt.
@@ -39,14 +39,14 @@ pub struct Renewal {
     not_in_receipt: usize,
 }
 
-struct Waiting {
+struct PendingRenewal {
     kind: DecisionKind,
     decision: Decision,
     /// In how many rows of the receipt its code stands.
     rows_then: u64,
     was_certain: bool,
     result: Option<EarlierResult>,
-    found: Vec<Found>,
+    found: Vec<RenewalMatch>,
     /// How many customers stand before its row.
     position: u64,
 }
@@ -60,7 +60,7 @@ pub struct EarlierResult {
     pub entry: String,
 }
 
-struct Found {
+struct RenewalMatch {
     /// `None` if the row has no declared id or account.
     alert: Option<Alert>,
     is_certain: bool,
@@ -113,7 +113,7 @@ impl Renewal {
         results: &BTreeMap<Alert, EarlierResult>,
         lists: &[ListInfo],
     ) -> Result<Self, InvalidReceipt> {
-        let mut waiting = BTreeMap::<Alert, Waiting>::new();
+        let mut waiting = BTreeMap::<Alert, PendingRenewal>::new();
         let mut by_customer = BTreeMap::<u64, Vec<Alert>>::new();
         let mut customers_then = 0;
         while let Some(line) = receipt.next_customer()? {
@@ -124,7 +124,7 @@ impl Renewal {
                 let kind = if was_dismissed { DecisionKind::Dismissal } else { DecisionKind::Confirmation };
                 let Some(decision) = decisions.unsealed().get(&(kind, alert)).cloned() else { continue };
                 let result = results.get(&alert).cloned();
-                let new = Waiting {
+                let new = PendingRenewal {
                     kind,
                     decision,
                     rows_then: 0,
@@ -171,15 +171,16 @@ impl Renewal {
             let entry = format!("{} ({})", hit.entry.primary_name, record_in_words(&hit.entry.list, &hit.entry.record));
             let alert = answer.identifies(hit).then_some(now.alert);
             let is_certain = hit.verdict == Verdict::Certain;
-            found.extend(code.map(|code| (code, Found { alert, is_certain, row: row_in_words(answer), entry })));
+            found.extend(code.map(|code| (code, RenewalMatch { alert, is_certain, row: row_in_words(answer), entry })));
         }
         if answer.not_checked.is_some() {
             let by_code = earlier.not_checked_alert.filter(|alert| self.waiting.contains_key(alert));
             let code = by_code.or_else(|| self.code_in_results(answer, None, &codes_then));
             let entry = "not checked".to_owned();
             let row = row_in_words(answer);
-            found
-                .extend(code.map(|code| (code, Found { alert: now.not_checked_alert, is_certain: false, row, entry })));
+            found.extend(
+                code.map(|code| (code, RenewalMatch { alert: now.not_checked_alert, is_certain: false, row, entry })),
+            );
         }
         for (code, found) in found {
             self.waiting.entry(code).and_modify(|waiting| waiting.found.push(found));
@@ -214,7 +215,7 @@ impl Renewal {
         let mut all = Vec::from_iter(self.waiting);
         all.sort_by_key(|(_, waiting)| waiting.position);
         for (code, waiting) in all {
-            match waiting.renewed(Renewed { alert: code, by: by.to_owned(), at }) {
+            match waiting.renewed(DecisionRenewal { alert: code, by: by.to_owned(), at }) {
                 Ok(renewed) if self.decided.contains(&renewed.decision.alert) => {
                     not_renewed.insert(code, NotRenewed::DecidedSince);
                 }
@@ -226,12 +227,12 @@ impl Renewal {
     }
 }
 
-impl Waiting {
-    fn renewed(mut self, renews: Renewed) -> Result<Renewable, NotRenewed> {
+impl PendingRenewal {
+    fn renewed(mut self, renews: DecisionRenewal) -> Result<Renewable, NotRenewed> {
         if self.rows_then > 1 || self.found.len() > 1 {
             return Err(NotRenewed::SeveralRows);
         }
-        let Found { alert, is_certain, row, entry } = self.found.pop().ok_or(NotRenewed::NotFound)?;
+        let RenewalMatch { alert, is_certain, row, entry } = self.found.pop().ok_or(NotRenewed::NotFound)?;
         if self.kind == DecisionKind::Dismissal && is_certain && !self.was_certain {
             return Err(NotRenewed::NowCertain);
         }

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::request::{QUERIES_MAX, Refusal};
-use crate::cell::{ColumnName, FurtherCell, Reading};
+use crate::cell::{CellTextStatus, ColumnName, FurtherCell};
 use crate::customer_field::CustomerField;
 use crate::customers::CustomerRow;
 use crate::party::Party;
@@ -130,7 +130,9 @@ impl Example {
                 // A number with a label or a remark can be read, and still be compared wrongly as a whole.
                 texts.retain(|text| identifier(text).is_none() || text.contains([' ', '/', ':']));
             }
-            cells.extend(texts.into_iter().map(|text| FurtherCell::new(text, Arc::clone(&column), Reading::Text)));
+            cells.extend(
+                texts.into_iter().map(|text| FurtherCell::new(text, Arc::clone(&column), CellTextStatus::Text)),
+            );
         }
         cells
     }

@@ -8,7 +8,7 @@ use comity_core::values::edtf::PartialDate;
 use serde_json::{Map, Value};
 
 use super::datasets::list_of;
-use crate::answer::Unchecked;
+use crate::answer::UncheckedReason;
 use crate::lists::ListInfo;
 use crate::screening::LOWEST_MIN_SCORE;
 use crate::typed::VALUES_MAX;
@@ -49,7 +49,7 @@ pub enum Refusal {
     NameCount(String),
     /// With the answers to the other queries.
     #[error("NOT CHECKED: {}", in_words(causes))]
-    NotChecked { causes: BTreeMap<String, Unchecked>, responses: Map<String, Value> },
+    NotChecked { causes: BTreeMap<String, UncheckedReason>, responses: Map<String, Value> },
     /// With the keys of the queries without a match, and the answers to the others.
     #[error("NOT CHECKED: {}. Nobody is cleared until that is mended", faults.join("; "))]
     NotReady { faults: Vec<String>, queries: Vec<String>, responses: Map<String, Value> },
@@ -57,7 +57,7 @@ pub enum Refusal {
     NoEntity,
 }
 
-fn in_words(causes: &BTreeMap<String, Unchecked>) -> String {
+fn in_words(causes: &BTreeMap<String, UncheckedReason>) -> String {
     causes.iter().map(|(key, cause)| format!("{key}: {}", cause.in_words())).collect::<Vec<_>>().join("; ")
 }
 

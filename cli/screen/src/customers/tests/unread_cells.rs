@@ -4,7 +4,7 @@ use std::io::{Cursor, Write as _};
 
 use super::more_is_never_less::SCREENING;
 use super::*;
-use crate::answer::Unchecked;
+use crate::answer::UncheckedReason;
 
 /// A workbook of this CSV, in which a cell that begins with `=` is a formula without a result.
 fn with_formulas(table: &str) -> Vec<u8> {
@@ -29,7 +29,7 @@ fn with_formulas(table: &str) -> Vec<u8> {
 /// How many rows are not checked because of a formula, and how many have a hit.
 fn screened(table: &str, map: &[(&str, &str)]) -> (usize, usize) {
     let answers = SCREENING.answers(&open(&with_formulas(table), &[], map).unwrap().0);
-    let unchecked = answers.iter().filter(|it| it.not_checked == Some(Unchecked::FormulaNotCalculated)).count();
+    let unchecked = answers.iter().filter(|it| it.not_checked == Some(UncheckedReason::FormulaNotCalculated)).count();
     (unchecked, answers.iter().filter(|answer| !answer.hits.is_empty()).count())
 }
 
