@@ -14,7 +14,7 @@ use comity_system::fs::{self, File};
 use comity_system::gzip;
 use comity_verdict::list::{self, CheckedList};
 use comity_verdict::{
-    Caveat, ListDoubt, ListStanding, MaxAge, ProvenDossier, Received, Refusal, TodaysList, Tone, in_utc,
+    Caveat, ListDoubt, ListStanding, MaxAge, ProvenDossier, ReceivedDossier, Refusal, TodaysList, Tone, in_utc,
 };
 
 use crate::card::{Card, Progress, SavedReport, advised};
@@ -115,7 +115,7 @@ impl Trust {
         let mut findings = Vec::new();
         let work = format!("Checking {}", path.display());
         progress(&work, None);
-        let received = Received::open(path, |delivery| {
+        let received = ReceivedDossier::open(path, |delivery| {
             let all_bytes = delivery.bytes().max(1) as f64;
             let read_bytes = AtomicU64::new(0);
             let count = |more| progress(&work, Some(read_bytes.fetch_add(more, Ordering::Relaxed) as f64 / all_bytes));
@@ -136,7 +136,7 @@ impl Trust {
     fn prove_dossier(
         &self,
         path: &Path,
-        received: &Received<'_>,
+        received: &ReceivedDossier<'_>,
         newer: Option<&ProvenList>,
         now: Timestamp,
     ) -> Result<Card, Refusal> {

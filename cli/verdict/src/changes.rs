@@ -8,7 +8,7 @@ use comity_dossier::{Change, ChangeRow};
 use serde::Serialize;
 
 use crate::remark::TimeFormat;
-use crate::standing::{Changed, status_in_words};
+use crate::standing::{EntryChangeKind, status_in_words};
 
 /// A change as `-o json` writes it.
 #[derive(Serialize)]
@@ -33,11 +33,11 @@ impl ChangeView {
         Self { message: what.in_words(), what, time, event }
     }
 
-    pub(crate) const fn changed(&self) -> Changed {
+    pub(crate) const fn changed(&self) -> EntryChangeKind {
         match self.what {
-            DossierChange::ContactChanged { .. } => Changed::Sender,
-            DossierChange::NetworkAnnulled { .. } | DossierChange::NetworkChanged { .. } => Changed::Network,
-            _ => Changed::Entry,
+            DossierChange::ContactChanged { .. } => EntryChangeKind::Sender,
+            DossierChange::NetworkAnnulled { .. } | DossierChange::NetworkChanged { .. } => EntryChangeKind::Network,
+            _ => EntryChangeKind::Entry,
         }
     }
 

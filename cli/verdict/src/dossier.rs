@@ -18,7 +18,7 @@ use crate::changes::{ChangeView, status_in};
 use crate::list;
 use crate::list_standing::ListDoubt;
 use crate::newer_list::NewerList;
-use crate::received::{Received, unproven};
+use crate::received::{ReceivedDossier, unproven};
 use crate::remark::{Advice, Caveat, Field, Refusal, TimeFormat, in_utc};
 use crate::standing::{Doubt, Findings, status_in_words};
 use crate::tone::Tone;
@@ -74,7 +74,7 @@ struct ListedEntry {
 
 /// What the verdict was computed from.
 struct Basis<'a> {
-    received: &'a Received<'a>,
+    received: &'a ReceivedDossier<'a>,
     signed: &'a Signed,
     genesis: &'a Genesis,
     proof: VerifiedList,
@@ -92,7 +92,7 @@ impl ListedEntry {
 impl<'a> ProvenDossier<'a> {
     /// Compares a signed dossier with its own proof, and with today's list if the reader has that.
     pub fn new(
-        received: &'a Received<'a>,
+        received: &'a ReceivedDossier<'a>,
         signed: &'a Signed,
         genesis: &'a Arc<Genesis>,
         mut known: Known,
@@ -270,7 +270,7 @@ impl<'a> ProvenDossier<'a> {
 
 /// The enclosed proof, if it holds and says what the dossier says.
 fn own_proof(
-    received: &Received<'_>,
+    received: &ReceivedDossier<'_>,
     signed: &Signed,
     genesis: &Arc<Genesis>,
     known: &Known,

@@ -20,6 +20,6 @@ pub use comity_dossier::ChangeRow;
 
 pub use self::dossier::{ProvenDossier, TodaysList};
 pub use self::list_standing::{ListDoubt, ListStanding, MaxAge};
-pub use self::received::{Received, ensure_intact};
+pub use self::received::{ReceivedDossier, ensure_intact};
 pub use self::remark::{Advice, Caveat, Field, Refusal, TimeFormat, in_utc};
 pub use self::tone::Tone;

@@ -7,7 +7,7 @@ use comity_publish::ProvenList;
 use serde::Serialize;
 
 use crate::list_standing::ListDoubt;
-use crate::received::{Received, unproven};
+use crate::received::{ReceivedDossier, unproven};
 use crate::remark::{Advice, Caveat, Refusal};
 use crate::standing::Doubt;
 
@@ -27,7 +27,7 @@ pub(crate) struct NewerList {
 impl NewerList {
     /// The list must be at least as long as the dossier's own proof.
     pub(crate) fn of(
-        received: &Received<'_>,
+        received: &ReceivedDossier<'_>,
         signed: &Signed,
         (newer, doubts): (&ProvenList, &[ListDoubt]),
         now: Timestamp,

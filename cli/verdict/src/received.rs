@@ -27,7 +27,7 @@ const WITHOUT_DESKTOP_FILES: Advice = Advice::Plain(
     dossier's own folder",
 );
 
-pub struct Received<'a> {
+pub struct ReceivedDossier<'a> {
     pub(crate) path: &'a Path,
     pub(crate) files: Vec<PayloadFile>,
     tags: Vec<PayloadFile>,
@@ -35,7 +35,7 @@ pub struct Received<'a> {
     unzipped: BTreeMap<String, Vec<u8>>,
 }
 
-impl<'a> Received<'a> {
+impl<'a> ReceivedDossier<'a> {
     /// `check` reads a folder. It can show the progress and the findings.
     pub fn open<E: From<Refusal>>(
         path: &'a Path,

@@ -22,7 +22,7 @@ pub(crate) enum Doubt {
 
 /// What the list has changed. Of several, the last counts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Changed {
+pub(crate) enum EntryChangeKind {
     Sender,
     Network,
     Entry,
@@ -34,7 +34,7 @@ pub(crate) struct Findings {
     pub(crate) confirmed: Result<Timestamp, Doubt>,
     /// The status of the entry, or of the one into which it was merged.
     pub(crate) status: PublishedStatus,
-    pub(crate) changed: Option<Changed>,
+    pub(crate) changed: Option<EntryChangeKind>,
 }
 
 impl Findings {
@@ -107,7 +107,7 @@ impl fmt::Display for Doubt {
     }
 }
 
-impl fmt::Display for Changed {
+impl fmt::Display for EntryChangeKind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
             Self::Sender => "the sender's address",

@@ -5,7 +5,7 @@ use comity_core::list::Ground;
 use comity_core::list::export::PublishedStatus;
 
 use crate::list_standing::{ListDoubt, ListStanding, MaxAge};
-use crate::standing::{Changed, Doubt, Findings};
+use crate::standing::{Doubt, EntryChangeKind, Findings};
 use crate::tone::Tone;
 
 const OLD: ListDoubt = ListDoubt::Old { max_age_days: MaxAge(7) };
@@ -49,10 +49,10 @@ fn each_state_of_a_dossier_has_one_exit_code_colour_and_heading() {
     let no_later = "no later list has been cosigned yet, or you gave an earlier one";
     for (confirmed, status, change, expected) in [
         (today, &listed, None, (0, Tone::Good, "PROVEN: genuine, and unchanged as of today".to_owned())),
-        (today, &listed, Some(Changed::Entry), changed("the entry")),
-        (today, &listed, Some(Changed::Network), changed("the entry's network")),
-        (today, &listed, Some(Changed::Sender), changed("the sender's address")),
-        (today, &annulled, Some(Changed::Entry), off("ANNULLED by a court")),
+        (today, &listed, Some(EntryChangeKind::Entry), changed("the entry")),
+        (today, &listed, Some(EntryChangeKind::Network), changed("the entry's network")),
+        (today, &listed, Some(EntryChangeKind::Sender), changed("the sender's address")),
+        (today, &annulled, Some(EntryChangeKind::Entry), off("ANNULLED by a court")),
         (Err(Doubt::NoList), &annulled, None, off("ANNULLED by a court")),
         (today, &PublishedStatus::Withheld, None, off("ANNULLED, on a ground that this list does not have yet")),
         (
@@ -63,7 +63,7 @@ fn each_state_of_a_dossier_has_one_exit_code_colour_and_heading() {
         ),
         (Err(Doubt::NoList), &listed, None, unconfirmed("today's list is missing")),
         (Err(Doubt::NoLaterList), &listed, None, unconfirmed(no_later)),
-        (Err(Doubt::List(OLD)), &listed, Some(Changed::Entry), unconfirmed("the list is over 7 days old")),
+        (Err(Doubt::List(OLD)), &listed, Some(EntryChangeKind::Entry), unconfirmed("the list is over 7 days old")),
         (Err(Doubt::ReplacedKey), &listed, None, unconfirmed("the key that signed it was replaced")),
     ] {
         let findings = Findings { confirmed, status: status.clone(), changed: change };
@@ -78,7 +78,7 @@ fn a_finding_that_the_heading_leaves_out_is_named_below_it() {
     let annulled = PublishedStatus::Delisted(Ground::CourtAnnulment);
     let doubt = beside(Err(Doubt::ReplacedKey), annulled.clone(), None);
     assert_eq!(doubt.as_deref(), Some("the dossier is NOT CONFIRMED: the key that signed it was replaced"));
-    let change = beside(Err(Doubt::List(OLD)), PublishedStatus::Listed, Some(Changed::Entry));
+    let change = beside(Err(Doubt::List(OLD)), PublishedStatus::Listed, Some(EntryChangeKind::Entry));
     assert_eq!(change.as_deref(), Some("the entry has CHANGED since"));
-    assert_eq!(beside(Ok(Timestamp::MAX), annulled, Some(Changed::Entry)), None);
+    assert_eq!(beside(Ok(Timestamp::MAX), annulled, Some(EntryChangeKind::Entry)), None);
 }

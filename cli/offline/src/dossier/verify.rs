@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use clap::Args;
 use comity_system::roster_files::read_genesis;
-use comity_verdict::{ProvenDossier, Received, TodaysList};
+use comity_verdict::{ProvenDossier, ReceivedDossier, TodaysList};
 
 use crate::failure::Failure;
 use crate::known_voters::{ComparedOption, MaxAgeOption, OlderOption};
@@ -42,7 +42,7 @@ pub(super) fn run(session: &mut Session<'_>, options: &VerifyOptions) -> Result<
         verdicts::ensure_free(report, list.as_deref().into_iter().chain([dir.as_path()]))?;
     }
     let genesis = Arc::new(read_genesis(genesis_file)?);
-    let received = Received::open(dir, |delivery| intake::checked(session.output, dir, delivery))?;
+    let received = ReceivedDossier::open(dir, |delivery| intake::checked(session.output, dir, delivery))?;
     let signed = received.signed(&genesis)?;
     session.output.working("verifying the list");
     let mut current = |list: &PathBuf| {
