@@ -20,7 +20,7 @@ use tonic::transport::Channel;
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The cosignatures for one position.
-struct Gathered {
+struct PositionCosignatures {
     /// This node's request, with its own signatures alone.
     request: v1::CosignRequest,
     heads: Heads,
@@ -63,7 +63,7 @@ async fn rounds(node: &Arc<Node>, pause: Duration) {
 }
 
 /// One round; whether the position is agreed now. It continues `earlier` if the list has not grown.
-async fn round(node: &Arc<Node>, earlier: &mut Option<Gathered>) -> Result<bool, CosignError> {
+async fn round(node: &Arc<Node>, earlier: &mut Option<PositionCosignatures>) -> Result<bool, CosignError> {
     let (size, heads, voters) = node.agreed_list.consensus().read(|list| {
         let size = list.commands().size();
         (size, Heads::at(list, size), Arc::clone(list.roster().voters_at(size)))
@@ -84,10 +84,11 @@ async fn round(node: &Arc<Node>, earlier: &mut Option<Gathered>) -> Result<bool,
     if !node.agreed_list.cosigner().has_key_of(&voters) {
         return Ok(false);
     }
-    let Gathered { request, mut heads, mut answered } = match earlier.take().filter(|it| it.request.commands == size) {
-        Some(earlier) => earlier,
-        None => begin(node, heads).await?,
-    };
+    let PositionCosignatures { request, mut heads, mut answered } =
+        match earlier.take().filter(|it| it.request.commands == size) {
+            Some(earlier) => earlier,
+            None => begin(node, heads).await?,
+        };
     let mut answers = tokio::task::JoinSet::new();
     let others = voters.iter().filter(|(member, voter)| **member != node.members.member() && voter.node_key.is_some());
     for (member, voter) in others.filter(|(member, _)| !answered.contains(*member)) {
@@ -116,12 +117,12 @@ async fn round(node: &Arc<Node>, earlier: &mut Option<Gathered>) -> Result<bool,
         let agreed = cosigner.agreed().borrow().as_ref().map_or(0, |agreed| agreed.heads.commands.checkpoint.size);
         let voters = node.agreed_list.consensus().read(|list| Arc::clone(list.roster().voters_at(agreed)));
         cosigner.note_not_agreed(heads.public.clone(), &voters);
-        *earlier = Some(Gathered { request, heads, answered });
+        *earlier = Some(PositionCosignatures { request, heads, answered });
     }
     Ok(is_agreed)
 }
 
-async fn begin(node: &Node, heads: Heads) -> Result<Gathered, CosignError> {
+async fn begin(node: &Node, heads: Heads) -> Result<PositionCosignatures, CosignError> {
     let heads = node.agreed_list.cosigner().sign(heads, comity_system::now()).await?;
     let request = v1::CosignRequest {
         federation: node.members.genesis().federation().0.to_vec(),
@@ -129,7 +130,7 @@ async fn begin(node: &Node, heads: Heads) -> Result<Gathered, CosignError> {
         command_note: heads.commands.to_bytes(),
         public_note: heads.public.to_bytes(),
     };
-    Ok(Gathered { request, heads, answered: BTreeSet::new() })
+    Ok(PositionCosignatures { request, heads, answered: BTreeSet::new() })
 }
 
 async fn ask(channel: Option<Channel>, request: v1::CosignRequest) -> Result<Option<Heads>, tonic::Status> {

@@ -37,7 +37,7 @@ struct Gatherer {
 }
 
 /// One digest, with the signatures so far.
-struct Gathered {
+struct DigestSignatures {
     note: SignedCheckpoint,
     request: v1::CosignDigestRequest,
     /// The other voters that have not signed anything of this size.
@@ -99,7 +99,7 @@ impl Gatherer {
         })
     }
 
-    async fn begin(&self, digest: &Digest) -> Result<Gathered, CosignError> {
+    async fn begin(&self, digest: &Digest) -> Result<DigestSignatures, CosignError> {
         let now = comity_system::now();
         let note = self.node.agreed_list.cosigner().sign_digest(digest, now).await?;
         let kind = match self.kind {
@@ -114,15 +114,15 @@ impl Gatherer {
         };
         let own = self.node.members.member();
         let others = digest.voters.iter().filter(|(member, voter)| **member != own && voter.node_key.is_some());
-        Ok(Gathered { note, request, missing: others.map(|(member, _)| *member).collect() })
+        Ok(DigestSignatures { note, request, missing: others.map(|(member, _)| *member).collect() })
     }
 
     /// Asks the voters that have not signed. Returns whether enough have now.
-    async fn round(&self, digest: &Digest, gathered: &mut Option<Gathered>) -> Result<bool, CosignError> {
+    async fn round(&self, digest: &Digest, gathered: &mut Option<DigestSignatures>) -> Result<bool, CosignError> {
         // The member's new key may have been loaded since the last round, and its signature may be needed.
         let can_sign = self.node.agreed_list.cosigner().has_key_of(&digest.voters);
         let earlier = gathered.take().filter(|earlier| !can_sign || !earlier.request.note.is_empty());
-        let Gathered { note, request, missing } = match earlier {
+        let DigestSignatures { note, request, missing } = match earlier {
             Some(earlier) => gathered.insert(earlier),
             None => gathered.insert(self.begin(digest).await?),
         };

@@ -18,14 +18,14 @@ const WAITING_MAX: usize = 64;
 /// In each direction.
 const BUFFER_BYTES: usize = 256 * 1024;
 
-type Incoming = (Peer, SocketAddr, DuplexStream);
+type IncomingConnection = (Peer, SocketAddr, DuplexStream);
 
 /// Makes channels. Clones share the server.
 #[derive(Debug, Clone)]
-pub struct InProcess(mpsc::Sender<Incoming>);
+pub struct InProcess(mpsc::Sender<IncomingConnection>);
 
 impl InProcess {
-    pub(crate) fn new() -> (Self, ReceiverStream<Incoming>) {
+    pub(crate) fn new() -> (Self, ReceiverStream<IncomingConnection>) {
         let (sender, incoming) = mpsc::channel(WAITING_MAX);
         (Self(sender), ReceiverStream::new(incoming))
     }

@@ -45,11 +45,11 @@ pub(crate) const DECIDE_APPROVAL: &Rpc = Rpc::named("ApprovalService/DecideAppro
 /// Puts the access layer around a listener's services.
 #[derive(Debug, Clone)]
 pub struct AccessLayer {
-    shared: Arc<Shared>,
+    shared: Arc<AccessLayerState>,
 }
 
 #[derive(Debug)]
-struct Shared {
+struct AccessLayerState {
     node: Arc<Node>,
     trust: SharedTrust,
     revocations: Revocations,
@@ -81,7 +81,7 @@ impl AccessLayer {
     /// A layer for one listener, which lets at most `max_calls` run at one time, in equal shares for the members.
     pub fn new(node: Arc<Node>, trust: SharedTrust, revocations: Revocations, port: Port, max_calls: usize) -> Self {
         let (listener, calls) = (port.listener(), Mutex::default());
-        Self { shared: Arc::new(Shared { node, trust, revocations, port, listener, max_calls, calls }) }
+        Self { shared: Arc::new(AccessLayerState { node, trust, revocations, port, listener, max_calls, calls }) }
     }
 }
 
@@ -97,7 +97,7 @@ impl<S> Layer<S> for AccessLayer {
 #[derive(Debug, Clone)]
 pub struct Access<S> {
     inner: S,
-    shared: Arc<Shared>,
+    shared: Arc<AccessLayerState>,
 }
 
 type Answer = Response<Body>;
@@ -148,7 +148,7 @@ fn is_counted(rpc: &Rpc, outcome: Outcome, touched: &[AccessedResource]) -> bool
     }
 }
 
-impl Shared {
+impl AccessLayerState {
     async fn serve<S>(self: Arc<Self>, inner: S, mut request: Request<Body>) -> Answer
     where
         S: Service<Request<Body>, Response = Answer, Error = Infallible> + Send + 'static,

@@ -18,7 +18,7 @@ pub(crate) const ROSTER_UNCONFIRMED: &str = "comity-roster-unconfirmed";
 
 /// The consistency of a read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Reading {
+pub(crate) enum ReadConsistency {
     /// Everything that was acknowledged before.
     Linearizable,
     /// This node's local state, which may be out of date.
@@ -26,10 +26,10 @@ pub(crate) enum Reading {
 }
 
 /// What a call asks for.
-pub(crate) fn asked(headers: &HeaderMap) -> Result<Reading, Status> {
+pub(crate) fn asked(headers: &HeaderMap) -> Result<ReadConsistency, Status> {
     match headers.get(READ_HEADER).map(HeaderValue::as_bytes) {
-        None => Ok(Reading::Linearizable),
-        Some(b"stale") => Ok(Reading::Stale),
+        None => Ok(ReadConsistency::Linearizable),
+        Some(b"stale") => Ok(ReadConsistency::Stale),
         Some(_) => {
             Err(status::field(READ_HEADER, FieldProblem::invalid("expected `stale`, or nothing for what is certain")))
         }
@@ -37,11 +37,11 @@ pub(crate) fn asked(headers: &HeaderMap) -> Result<Reading, Status> {
 }
 
 /// Waits for the read barrier if the read is linearizable. Returns the maximum age of the data.
-pub(crate) async fn begin(node: &Node, reading: Reading) -> Result<Option<u64>, Status> {
+pub(crate) async fn begin(node: &Node, reading: ReadConsistency) -> Result<Option<u64>, Status> {
     match reading {
-        Reading::Linearizable => node.agreed_list.read_barrier().await.map(|()| Some(0)).map_err(status::of),
+        ReadConsistency::Linearizable => node.agreed_list.read_barrier().await.map(|()| Some(0)).map_err(status::of),
         // The age is taken before the read, so the data is at least that new.
-        Reading::Stale => Ok(node.agreed_list.list_age_ms()),
+        ReadConsistency::Stale => Ok(node.agreed_list.list_age_ms()),
     }
 }
 
@@ -63,8 +63,8 @@ mod tests {
             headers.insert(READ_HEADER, HeaderValue::from_static(value));
             asked(&headers)
         };
-        assert_eq!(asked(&HeaderMap::new()).unwrap(), Reading::Linearizable);
-        assert_eq!(with("stale").unwrap(), Reading::Stale);
+        assert_eq!(asked(&HeaderMap::new()).unwrap(), ReadConsistency::Linearizable);
+        assert_eq!(with("stale").unwrap(), ReadConsistency::Stale);
         assert_eq!(with("anything").unwrap_err().code(), tonic::Code::InvalidArgument);
     }
 

@@ -22,10 +22,10 @@ use self::versions::Versions;
 
 /// This node's revocation lists, and what it knows of its partners' lists. Clones share them.
 #[derive(Debug, Clone)]
-pub struct Revocations(Arc<Shared>);
+pub struct Revocations(Arc<RevocationState>);
 
 #[derive(Debug)]
-struct Shared {
+struct RevocationState {
     node: Arc<Node>,
     store: RevocationStore,
     started: Instant,
@@ -40,7 +40,7 @@ impl Revocations {
     /// `store` must have been opened with the trust of the node's listeners and connections.
     pub fn new(node: Arc<Node>, store: RevocationStore) -> Self {
         let (partners, fetching, catching_up) = Default::default();
-        Self(Arc::new(Shared { node, store, started: Instant::now(), partners, fetching, catching_up }))
+        Self(Arc::new(RevocationState { node, store, started: Instant::now(), partners, fetching, catching_up }))
     }
 
     pub(crate) fn store(&self) -> &RevocationStore {

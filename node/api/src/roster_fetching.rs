@@ -32,7 +32,7 @@ const CONFIRMED_FOR: Duration = Duration::from_secs(3);
 const CONFIRMATIONS_AT_START: usize = 2;
 
 /// What a member's node has answered.
-enum Fetched {
+enum RosterResponse {
     Newer(Arc<KeptRoster>),
     /// It knows that there is no newer roster.
     Confirmed,
@@ -78,10 +78,10 @@ pub async fn fetch_rosters_forever(node: Arc<Node>, shutdown: CancellationToken)
                 due.insert(member, now + PROOF_TIMEOUT + INTERVAL);
                 let Some(channel) = consensus.channel(member) else { continue };
                 let fetched = tokio::time::timeout(PROOF_TIMEOUT, fetch(consensus.clone(), channel, version));
-                answers.spawn(async move { (member, version, fetched.await.unwrap_or(Ok(Fetched::Nothing))) });
+                answers.spawn(async move { (member, version, fetched.await.unwrap_or(Ok(RosterResponse::Nothing))) });
             }
             Some(Ok((member, version, answer))) = answers.join_next() => {
-                let is_confirmed = matches!(answer, Ok(Fetched::Confirmed | Fetched::Newer(_)));
+                let is_confirmed = matches!(answer, Ok(RosterResponse::Confirmed | RosterResponse::Newer(_)));
                 due.insert(member, Instant::now() + take_up(consensus, member, version, answer));
                 let voters = consensus.roster(|roster| Vec::from_iter(roster.voters().keys().copied()));
                 if is_confirmed {
@@ -103,12 +103,17 @@ enum NoRoster {
 }
 
 /// Uses the answer to a call that was made with this version in force. Returns the pause before the member is asked again.
-fn take_up(consensus: &Consensus, member: MemberId, version: u64, answer: Result<Fetched, NoRoster>) -> Duration {
+fn take_up(
+    consensus: &Consensus,
+    member: MemberId,
+    version: u64,
+    answer: Result<RosterResponse, NoRoster>,
+) -> Duration {
     match answer {
         // INVARIANT: a roster replaces only the one against which it was proven.
         _ if consensus.roster(Roster::version) != version => {}
-        Ok(Fetched::Confirmed | Fetched::Nothing) => {}
-        Ok(Fetched::Newer(roster)) => {
+        Ok(RosterResponse::Confirmed | RosterResponse::Nothing) => {}
+        Ok(RosterResponse::Newer(roster)) => {
             tracing::info!(from = %member, commands = roster.commands(), "a newer roster is in force");
             consensus.remember_roster(roster);
         }
@@ -122,13 +127,13 @@ fn take_up(consensus: &Consensus, member: MemberId, version: u64, answer: Result
 }
 
 /// Only one publication is in memory at a time.
-async fn fetch(consensus: Consensus, channel: Channel, known_version: u64) -> Result<Fetched, NoRoster> {
+async fn fetch(consensus: Consensus, channel: Channel, known_version: u64) -> Result<RosterResponse, NoRoster> {
     let mut client = CheckpointServiceClient::new(channel).max_decoding_message_size(MESSAGE_MAX_BYTES);
     let request = v1::GetRosterRequest { federation: consensus.genesis().federation().0.to_vec(), known_version };
     let response = client.get_roster(request).await.map_err(NoRoster::Call)?;
     let without_roster = match response.metadata().contains_key(ROSTER_UNCONFIRMED) {
-        true => Fetched::Nothing,
-        false => Fetched::Confirmed,
+        true => RosterResponse::Nothing,
+        false => RosterResponse::Confirmed,
     };
     let mut messages = response.into_inner();
     let Some(first) = messages.message().await.map_err(NoRoster::Call)? else { return Ok(without_roster) };
@@ -139,7 +144,7 @@ async fn fetch(consensus: Consensus, channel: Channel, known_version: u64) -> Re
         let exported = ExportedPublication { leaf: message.publication, text: None, evidence: message.evidence };
         proof = verifying(move || proof.follow(&exported)).await?;
     }
-    proof.finish().map(Arc::new).map(Fetched::Newer).map_err(NoRoster::Unproven)
+    proof.finish().map(Arc::new).map(RosterResponse::Newer).map_err(NoRoster::Unproven)
 }
 
 async fn verifying(

@@ -50,7 +50,7 @@ pub(crate) async fn record_refused(
     mut refused: RefusedHandshakes,
     quota: RefusedHandshakeQuota,
 ) {
-    let mut gathered = Gathered::default();
+    let mut gathered = UnwrittenRefusals::default();
     let mut flush = tokio::time::interval(COALESCE);
     loop {
         let next = tokio::select! {
@@ -74,7 +74,7 @@ pub(crate) async fn record_refused(
     }
 }
 
-async fn write_all(node: &Node, listener: Listener, gathered: &mut Gathered, quota: &RefusedHandshakeQuota) {
+async fn write_all(node: &Node, listener: Listener, gathered: &mut UnwrittenRefusals, quota: &RefusedHandshakeQuota) {
     for (kind, record) in gathered.flush(listener, |bytes| quota.take(bytes)) {
         let count = record.count;
         if !written(node, record).await {
@@ -93,13 +93,13 @@ async fn written(node: &Node, record: AccessRecord) -> bool {
 
 /// What is still to be written.
 #[derive(Debug, Default)]
-struct Gathered {
+struct UnwrittenRefusals {
     of_kind: BTreeMap<Kind, u64>,
     /// Handshakes without their own kind, because there are too many kinds or the quota is used up.
     others: u64,
 }
 
-impl Gathered {
+impl UnwrittenRefusals {
     /// Counts a handshake. Returns a record to write at once if it is the first of its kind and the quota allows it.
     fn refused(&mut self, kind: Kind, listener: Listener, take: impl Fn(u64) -> bool) -> Option<AccessRecord> {
         if let Some(more) = self.of_kind.get_mut(&kind) {
@@ -191,7 +191,7 @@ mod tests {
     #[test]
     #[ignore = "slow"]
     fn thousands_of_sources_stay_within_the_quota_and_all_are_counted() {
-        let (mut gathered, quota) = (Gathered::default(), RefCell::new(Quota::new(PER_DAY)));
+        let (mut gathered, quota) = (UnwrittenRefusals::default(), RefCell::new(Quota::new(PER_DAY)));
         let (mut refused, mut counted, mut bytes, mut unnamed_bytes) = (0, 0, 0, 0);
         let mut by_day = Vec::new();
         for minute in 0..2 * 1_440 {
@@ -225,7 +225,7 @@ mod tests {
 
     #[test]
     fn the_first_refusal_is_written_at_once_and_later_ones_together() {
-        let mut gathered = Gathered::default();
+        let mut gathered = UnwrittenRefusals::default();
         let room = |_| true;
         let first = gathered.refused(kind(1), Listener::Operator, room).unwrap();
         assert_eq!((first.count, first.action.as_str(), first.from.as_str()), (1, "handshake operator", "10.0.0.1"));

@@ -36,13 +36,13 @@ struct CounterKey {
 }
 
 /// The counts of connections that are open, by a number of their own.
-type Open = Arc<Mutex<BTreeMap<u64, Weak<Counts>>>>;
+type OpenConnections = Arc<Mutex<BTreeMap<u64, Weak<Counts>>>>;
 
 /// Where connections leave their counts. Clones share it.
 #[derive(Debug, Clone)]
 pub struct Tally {
     counters: Arc<Mutex<Counters>>,
-    open: Open,
+    open: OpenConnections,
     next: Arc<AtomicU64>,
     /// Signals that there are refusals to write. Closed when the last clone is dropped.
     wakeup: mpsc::Sender<()>,
@@ -52,7 +52,7 @@ pub struct Tally {
 #[derive(Debug)]
 pub struct TallyWriter {
     counters: Arc<Mutex<Counters>>,
-    open: Open,
+    open: OpenConnections,
     wakeup: mpsc::Receiver<()>,
     combiner: Combiner,
 }
@@ -71,7 +71,7 @@ impl Tally {
     fn with_limit(max: usize) -> (Self, TallyWriter) {
         let (wakeup, woken) = mpsc::channel(1);
         let counters = Arc::new(Mutex::new(Counters { max, counts: BTreeMap::new() }));
-        let open = Open::default();
+        let open = OpenConnections::default();
         let to_write = TallyWriter {
             counters: Arc::clone(&counters),
             open: Arc::clone(&open),

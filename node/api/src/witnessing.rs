@@ -238,11 +238,11 @@ async fn offer_round(
                 note.merge(&cosigned);
                 continue;
             }
-            Err(Uncosigned::Refused(problem)) => {
+            Err(CosignFailure::Refused(problem)) => {
                 refused.push(member);
                 problem
             }
-            Err(Uncosigned::Failed(problem)) => problem,
+            Err(CosignFailure::Failed(problem)) => problem,
         };
         if node.rollback_check.note_witness_problem(member, problem.clone()) {
             tracing::warn!(%member, %problem, "did not cosign the access log");
@@ -252,14 +252,14 @@ async fn offer_round(
 }
 
 /// Why a member's cosignature did not come.
-enum Uncosigned {
+enum CosignFailure {
     /// The member refused.
     Refused(WitnessProblem),
     /// It did not answer, or could not be asked.
     Failed(WitnessProblem),
 }
 
-impl From<WitnessProblem> for Uncosigned {
+impl From<WitnessProblem> for CosignFailure {
     fn from(problem: WitnessProblem) -> Self {
         Self::Failed(problem)
     }
@@ -270,7 +270,7 @@ async fn offer_to(
     member: MemberId,
     voter: &Voter,
     mut note: SignedCheckpoint,
-) -> Result<SignedCheckpoint, Uncosigned> {
+) -> Result<SignedCheckpoint, CosignFailure> {
     let mut named = None;
     for _ in 0..TRIES {
         let offer = node.rollback_check.offer_to(member, &note, named.take()).await.map_err(not_processed)?;
@@ -293,7 +293,7 @@ async fn offer_to(
         if answer.known.is_empty() {
             // The witness has no conflicting head itself. So another witness has a different head of this size, or an
             // incarnation is undeclared.
-            return Err(Uncosigned::Refused(WitnessProblem::OtherHistory));
+            return Err(CosignFailure::Refused(WitnessProblem::OtherHistory));
         }
         named = SignedCheckpoint::from_bytes(&answer.known).ok().map(|known| known.checkpoint);
         node.rollback_check.note_witness_heads(member, vec![answer.known]).await.map_err(not_processed)?;
@@ -303,7 +303,7 @@ async fn offer_to(
             return Err(WitnessProblem::SawMissingLeaves.into());
         }
     }
-    Err(Uncosigned::Refused(WitnessProblem::NotCosigned))
+    Err(CosignFailure::Refused(WitnessProblem::NotCosigned))
 }
 
 fn opening(opening: Opening) -> v1::AccessLogOpening {

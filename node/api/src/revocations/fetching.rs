@@ -9,7 +9,7 @@ use comity_proto::v1;
 use comity_proto::v1::line_service_client::LineServiceClient;
 use tokio::time::{Instant, timeout};
 
-use super::versions::{Offered, VERSIONS_MAX, id_of, named};
+use super::versions::{OfferedList, VERSIONS_MAX, id_of, named};
 use super::{Revocations, now};
 
 /// How long a fetch waits for another one. It is short, so that a partner that never answers cannot keep a list from this node.
@@ -38,7 +38,7 @@ impl Revocations {
     }
 
     /// Notes a partner's answer to a greeting, and returns its lists that this node lacks.
-    pub(super) fn compare(&self, partner: MemberId, summary: &v1::RevocationSummary) -> Vec<Offered> {
+    pub(super) fn compare(&self, partner: MemberId, summary: &v1::RevocationSummary) -> Vec<OfferedList> {
         let offered = self.partners().note_answer(partner, summary);
         let wanted = self.lacking(offered);
         if wanted.is_empty() {
@@ -48,7 +48,7 @@ impl Revocations {
     }
 
     /// After a failure, the next greeting names the lists again.
-    pub(super) async fn fetch(&self, partner: MemberId, wanted: Vec<Offered>) {
+    pub(super) async fn fetch(&self, partner: MemberId, wanted: Vec<OfferedList>) {
         let _turn = timeout(TURN_TIMEOUT, self.0.fetching.lock()).await;
         let wanted = self.lacking(wanted);
         if !wanted.is_empty() {
@@ -61,7 +61,7 @@ impl Revocations {
         }
     }
 
-    async fn call(&self, partner: MemberId, wanted: &[Offered]) -> Option<Vec<v1::RevocationListFile>> {
+    async fn call(&self, partner: MemberId, wanted: &[OfferedList]) -> Option<Vec<v1::RevocationListFile>> {
         let mut client = LineServiceClient::new(self.0.node.agreed_list.consensus().channel(partner)?);
         let request = v1::FetchRevocationListsRequest {
             federation: self.federation(),
@@ -98,7 +98,7 @@ impl Revocations {
         files
     }
 
-    fn lacking(&self, mut offered: Vec<Offered>) -> Vec<Offered> {
+    fn lacking(&self, mut offered: Vec<OfferedList>) -> Vec<OfferedList> {
         let now = now();
         offered.retain(|list| self.0.store.lacks(list.id, list.root, &list.number, now));
         offered

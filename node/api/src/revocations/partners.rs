@@ -8,7 +8,7 @@ use comity_identity::revocation::{CrlNumber, ListId, RevocationList};
 use comity_proto::v1;
 use tokio::time::Instant;
 
-use crate::revocations::versions::{Offered, Versions};
+use crate::revocations::versions::{OfferedList, Versions};
 
 /// For how long this node counts as having a partner's lists after it has compared them. Three greetings.
 const COMPARED_FOR: Duration = Duration::from_secs(30);
@@ -34,8 +34,8 @@ struct Partner {
 
 impl Partners {
     /// Notes the answer to a greeting, and returns the lists that it names.
-    pub(crate) fn note_answer(&mut self, member: MemberId, summary: &v1::RevocationSummary) -> Vec<Offered> {
-        let offered = Offered::all_in(summary);
+    pub(crate) fn note_answer(&mut self, member: MemberId, summary: &v1::RevocationSummary) -> Vec<OfferedList> {
+        let offered = OfferedList::all_in(summary);
         let partner = self.known.entry(member).or_default();
         partner.digest = summary.digest.as_slice().try_into().ok();
         partner.numbers = offered.iter().map(|list| (list.id, list.number.clone())).collect();

@@ -49,13 +49,13 @@ pub(crate) fn id_of(version: &v1::RevocationListVersion) -> Option<ListId> {
 
 /// A list that a partner says it has.
 #[derive(Debug, Clone)]
-pub(crate) struct Offered {
+pub(crate) struct OfferedList {
     pub(crate) id: ListId,
     pub(crate) root: IssuerId,
     pub(crate) number: CrlNumber,
 }
 
-impl Offered {
+impl OfferedList {
     /// Leaves out what cannot be read.
     pub(crate) fn all_in(summary: &v1::RevocationSummary) -> Vec<Self> {
         let read = |version: &v1::RevocationListVersion| {

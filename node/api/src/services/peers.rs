@@ -118,7 +118,7 @@ struct Sender {
 }
 
 /// How far a round of sending came.
-struct Sent {
+struct SendProgress {
     last_number: u64,
     /// More may be due once this node follows the roster, and the partner's policy is confirmed.
     is_holding_back: bool,
@@ -199,7 +199,7 @@ impl Sender {
             let recalled = recalls.has_changed().unwrap_or(false);
             recalls.borrow_and_update();
             let is_left_out = !self.node.members.takes_part(self.partner);
-            let Sent { last_number, is_holding_back, awaits_report, had_room } = self.send_pages(sent).await?;
+            let SendProgress { last_number, is_holding_back, awaits_report, had_room } = self.send_pages(sent).await?;
             idle &= sent == last_number && !is_holding_back && !awaits_report;
             sent = last_number;
             // INVARIANT: a partner gets a notice only for its own recalls, and learns nothing of others'.
@@ -271,7 +271,7 @@ impl Sender {
 
     /// Sends pages after number `sent` until the limit in flight is reached or none is left. The next page is
     /// built while the previous one's access record is written.
-    async fn send_pages(&self, mut sent: u64) -> Result<Sent, Status> {
+    async fn send_pages(&self, mut sent: u64) -> Result<SendProgress, Status> {
         let mut ready: Option<Page> = None;
         loop {
             let made = ready.as_ref().map_or(sent, |page| page.sent.last_number);
@@ -295,7 +295,7 @@ impl Sender {
             let NextPage { page, is_holding_back, awaits_report } = next?;
             ready = page;
             if ready.is_none() {
-                return Ok(Sent { last_number: sent, is_holding_back, awaits_report, had_room: room });
+                return Ok(SendProgress { last_number: sent, is_holding_back, awaits_report, had_room: room });
             }
         }
     }

@@ -46,9 +46,9 @@ pub(crate) fn record_versions(
 }
 
 /// Records with the versions that were looked at, parties, and until when.
-type Sharing = (Vec<(RecordId, Option<VersionId>)>, Vec<MemberId>, Option<Timestamp>);
+type ShareArguments = (Vec<(RecordId, Option<VersionId>)>, Vec<MemberId>, Option<Timestamp>);
 
-fn sharing(request: v1::ShareRecordsRequest, scope: &AccessScope) -> Result<Sharing, Status> {
+fn sharing(request: v1::ShareRecordsRequest, scope: &AccessScope) -> Result<ShareArguments, Status> {
     let records = record_versions(&request.records, scope)?;
     let parties = request.parties.iter().enumerate();
     let parties = parties.map(|(i, party)| parse::<MemberId>(&format!("parties[{i}]"), party));

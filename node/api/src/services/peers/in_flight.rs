@@ -22,12 +22,12 @@ pub(super) struct InFlightPages {
 }
 
 struct State {
-    pages: VecDeque<Unreceipted>,
+    pages: VecDeque<InFlightPage>,
     /// `None` for a partner that has not asked for paced pages.
     window: Option<SendWindow>,
 }
 
-struct Unreceipted {
+struct InFlightPage {
     page: SentPage,
     bytes: usize,
     /// The bytes without a receipt when it was sent, with its own.
@@ -75,7 +75,7 @@ impl InFlightPages {
     pub(super) fn add(&self, page: SentPage, bytes: usize) {
         let mut state = self.state();
         let underway = state.bytes() + bytes;
-        state.pages.push_back(Unreceipted { page, bytes, underway, sent_at: Instant::now() });
+        state.pages.push_back(InFlightPage { page, bytes, underway, sent_at: Instant::now() });
     }
 
     /// Until when the oldest page waits for its receipt.
