@@ -4,7 +4,7 @@ use std::error::Error as _;
 use std::sync::Arc;
 use std::time::Duration;
 
-use comity_app::{Greeting, Node, Unanswered};
+use comity_app::{Greeting, GreetingFailure, Node};
 use comity_consensus::Timing;
 use comity_core::{MemberId, Timestamp};
 use comity_proto::v1;
@@ -57,14 +57,14 @@ pub async fn greet_forever(
                 match answer {
                     Ok(greeting) => node.monitor.note_greeting(member, greeting),
                     Err(NoGreeting::CertificateRefused) => {
-                        node.monitor.note_unanswered(member, Unanswered::Unreachable);
+                        node.monitor.note_unanswered(member, GreetingFailure::Unreachable);
                         node.monitor.note_certificate_refused(member);
                     }
                     // Connecting may take longer than an answer.
                     Err(NoGreeting::Unanswered(_))
                         if node.agreed_list.consensus().status().unreachable.contains_key(&member) =>
                     {
-                        node.monitor.note_unanswered(member, Unanswered::Unreachable);
+                        node.monitor.note_unanswered(member, GreetingFailure::Unreachable);
                     }
                     Err(NoGreeting::Unanswered(why)) => node.monitor.note_unanswered(member, why),
                 }
@@ -86,7 +86,7 @@ pub async fn greet_forever(
 enum NoGreeting {
     /// It refused this node's certificate as expired or not yet valid.
     CertificateRefused,
-    Unanswered(Unanswered),
+    Unanswered(GreetingFailure),
 }
 
 /// One broken connection does not show that a node is gone. And of all calls that wait for a connection, only one learns why it was refused.
@@ -99,7 +99,7 @@ async fn greet_with_retries(
     let begin = Instant::now();
     loop {
         match greet(channel.clone(), member, request.clone(), revocations).await {
-            Err(NoGreeting::Unanswered(Unanswered::Unreachable)) if begin.elapsed() < RETRY_FOR => {
+            Err(NoGreeting::Unanswered(GreetingFailure::Unreachable)) if begin.elapsed() < RETRY_FOR => {
                 tokio::time::sleep(RETRY_PAUSE).await;
             }
             answer => return answer,
@@ -141,7 +141,7 @@ async fn greet(
             Err(NoGreeting::CertificateRefused)
         }
         Ok(Err(status)) => Err(NoGreeting::Unanswered(why(&status))),
-        Err(_) => Err(NoGreeting::Unanswered(Unanswered::Slow)),
+        Err(_) => Err(NoGreeting::Unanswered(GreetingFailure::Slow)),
     }
 }
 
@@ -163,8 +163,8 @@ fn of_refusal(status: &Status, round_trip: Duration) -> Greeting {
 }
 
 /// A timeout does not show that the connection is broken.
-fn why(status: &Status) -> Unanswered {
-    if comity_consensus::ran_out_of_time(status) { Unanswered::Slow } else { Unanswered::Unreachable }
+fn why(status: &Status) -> GreetingFailure {
+    if comity_consensus::ran_out_of_time(status) { GreetingFailure::Slow } else { GreetingFailure::Unreachable }
 }
 
 /// The `date` that each answer over HTTP has, to the second.

@@ -12,7 +12,7 @@ use std::pin::Pin;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::task::{Context, Poll};
 
-use comity_app::{Node, ServingState, Unrecorded};
+use comity_app::{Node, RecordingError, ServingState};
 use comity_core::audit::access::certificate::Port;
 use comity_core::audit::access::{AccessRecord, AccessedResource, Outcome};
 use comity_core::{MemberId, SpiffeId};
@@ -237,8 +237,8 @@ impl AccessLayerState {
         };
         let unrecorded = match self.node.access_log.record_call(record, reached_handler).await {
             Ok(()) => return self.recorded(row, &info, answer),
-            Err(Unrecorded::Unwritable) => self.log_unavailable(),
-            Err(Unrecorded::TooLarge) => status::record_too_large(),
+            Err(RecordingError::Unwritable) => self.log_unavailable(),
+            Err(RecordingError::TooLarge) => status::record_too_large(),
         };
         if scope.has_begun() { status::may_have_taken_effect(unrecorded) } else { unrecorded }.into_http()
     }

@@ -3,7 +3,7 @@
 use std::future::Future;
 use std::sync::Arc;
 
-use comity_app::{AnsweredBefore, AppError, ApprovalRequest, ApprovalView, AskedSet, Author, CallStart, Node};
+use comity_app::{AnsweredBefore, AppError, ApprovalRequest, ApprovalView, Author, BatchRequest, CallStart, Node};
 use comity_core::approvals::approval::LeftOut;
 use comity_core::values::canonical::Hex32;
 use comity_core::{FieldProblem, SpiffeId};
@@ -63,7 +63,10 @@ impl Repeatable {
     }
 
     /// As [`Self::ask_once`], for a set. There is no approval if everything is left out.
-    pub(crate) async fn ask_set_once(self, set: AskedSet) -> Result<(Option<ApprovalView>, Vec<LeftOut>), AppError> {
+    pub(crate) async fn ask_set_once(
+        self,
+        set: BatchRequest,
+    ) -> Result<(Option<ApprovalView>, Vec<LeftOut>), AppError> {
         self.scope.note_request_id_used();
         self.node.approvals.set_once(&self.author, self.request_id, set).await
     }

@@ -29,7 +29,7 @@ use comity_store::audit::used_keys::UsedKeys;
 use comity_store::database::metadata::StoreMetadata;
 
 use crate::access_log::archive_cache::ArchiveCache;
-use crate::access_log::unwritten::Unwritten;
+use crate::access_log::unwritten::UnwrittenRecords;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::members::Members;
@@ -63,7 +63,7 @@ pub struct Fields {
     /// One check of the whole log at a time.
     checking: tokio::sync::Mutex<()>,
     /// Records that could not be written yet.
-    unwritten: Unwritten,
+    unwritten: UnwrittenRecords,
     /// How many leaves with counts of routine calls this process has written. Held while it writes more.
     routine_leaves: tokio::sync::Mutex<u64>,
 }
@@ -91,7 +91,7 @@ impl AccessLog {
             archiving: tokio::sync::Mutex::default(),
             archive_cache: ArchiveCache::default(),
             checking: tokio::sync::Mutex::default(),
-            unwritten: Unwritten::default(),
+            unwritten: UnwrittenRecords::default(),
             routine_leaves: tokio::sync::Mutex::default(),
         }))
     }

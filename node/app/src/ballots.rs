@@ -27,7 +27,7 @@ use comity_core::{MemberId, Timestamp};
 
 /// The bytes from which a ballot's id is computed, so that a signer need not trust this node.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Tabled {
+pub struct TabledBytes {
     /// The payload of the tabling command: its SHA-256 is the ballot's id.
     pub payload: Vec<u8>,
     /// The tabled text; `None` once it is erased.
@@ -41,7 +41,7 @@ pub struct BallotView {
     /// The exact bytes of the text; empty if it was erased.
     pub text: Vec<u8>,
     /// The bytes from which its id is computed; left out of lists.
-    pub tabled: Option<Tabled>,
+    pub tabled: Option<TabledBytes>,
     /// The primary name of its subject, if it has one.
     pub subject: String,
     /// Now, in list time.

@@ -93,7 +93,7 @@ pub struct DelistingView {
     pub ballot: Option<BallotId>,
     /// Whether the entry has left the list, by that ballot or in another way.
     pub has_left_list: bool,
-    pub(crate) undelivered: Option<Undelivered>,
+    pub(crate) undelivered: Option<UndeliveredRequest>,
     /// When the refusal was written or received, if the request is refused.
     pub(crate) refused: Option<Timestamp>,
     /// The record with the reason for that.
@@ -102,7 +102,7 @@ pub struct DelistingView {
 
 /// An unanswered request, or its refusal, that two people decided to send and that the other member does not see.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Undelivered {
+pub(crate) struct UndeliveredRequest {
     pub(crate) to: MemberId,
     pub(crate) is_refusal: bool,
     pub(crate) cause: NoAccess,

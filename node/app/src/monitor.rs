@@ -26,7 +26,7 @@ use tokio::time::Instant;
 use crate::members::Members;
 use crate::monitor::ends::{DAY_S, Ends, Expiries};
 use crate::monitor::fetches::{FailingFetches, Fetch};
-use crate::monitor::greetings::{CLOCKS_APART_MAX, Greeting, Greetings, Moment, PartnerConnection, Unanswered};
+use crate::monitor::greetings::{CLOCKS_APART_MAX, Greeting, GreetingFailure, Greetings, Moment, PartnerConnection};
 use crate::monitor::quorum::Quorum;
 use crate::service::app_service;
 
@@ -117,7 +117,7 @@ impl NodeMonitor {
     }
 
     /// Notes that a partner's node did not answer a short call.
-    pub fn note_unanswered(&self, member: MemberId, why: Unanswered) {
+    pub fn note_unanswered(&self, member: MemberId, why: GreetingFailure) {
         self.greetings.unanswered(member, why);
     }
 

@@ -100,7 +100,7 @@ pub struct Fields {
     ballot_batches: BallotBatches,
     ballot_cautions: BallotCautions,
     approvals: Approvals,
-    kept: tokio::sync::Mutex<Option<Arc<kept::Joined>>>,
+    kept: tokio::sync::Mutex<Option<Arc<kept::JoinedSubjects>>>,
     pairs: Arc<tokio::sync::Mutex<KeptPairs>>,
     /// Whether anybody has asked for all pairs since the start. Then an import renews those outside the scope, too.
     has_asked_for_all_pairs: AtomicBool,

@@ -28,7 +28,7 @@ use crate::fresh;
 use crate::members::Members;
 use crate::plan::PlanContext;
 use crate::policies::Policies;
-use crate::policies::releases::{Inactive, Proposed};
+use crate::policies::releases::{Inactive, ProposedChange};
 use crate::records::ensure_not_taken_back;
 use crate::records::reading::RecordReader;
 use crate::records::services::RecordServices;
@@ -243,7 +243,7 @@ impl OnwardReleases {
         to: MemberId,
         until: Option<Timestamp>,
     ) -> Result<(), AppError> {
-        let proposed = Proposed::Share(Share { until, granted: true });
+        let proposed = ProposedChange::Share(Share { until, granted: true });
         let mut reached = self.policies.reached(author, &[to], &[record], proposed, Inactive::GetsNothing).await?;
         let reached = reached.pop().ok_or(AppError::NotFound("record"))?;
         if reached.sees.is_some() {

@@ -14,7 +14,7 @@ use comity_core::records::mentioned_ids::mentioned_ids;
 use comity_core::values::canonical;
 use comity_names::{Fit, NameSearch};
 
-use self::reading::{AT_ONCE, Candidate, Candidates, Compared, EARLIER_VERSION, PersonalDataHit};
+use self::reading::{AT_ONCE, Candidate, Candidates, ComparedCandidate, EARLIER_VERSION, PersonalDataHit};
 use crate::ballots::BallotView;
 use crate::ballots::reading::wording::reasons;
 use crate::boxed::boxed;
@@ -90,7 +90,11 @@ impl Node {
     }
 
     /// What has the name, and what mentions an id of the case of a subject with that name.
-    async fn with_references(&self, person: &SpiffeId, all: Vec<Compared>) -> Result<Vec<PersonalDataHit>, AppError> {
+    async fn with_references(
+        &self,
+        person: &SpiffeId,
+        all: Vec<ComparedCandidate>,
+    ) -> Result<Vec<PersonalDataHit>, AppError> {
         let mut subjects = BTreeMap::<Fit, Vec<CaseId>>::new();
         for (subject, fit) in all.iter().filter_map(|it| it.subject.as_ref()) {
             let subject = match subject {

@@ -28,7 +28,7 @@ use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::members::Members;
 use crate::monitor::NodeMonitor;
-use crate::plan::{ActionObstacle, Planned};
+use crate::plan::{ActionObstacle, PlanResult};
 use crate::service::app_service;
 
 app_service! {
@@ -166,7 +166,7 @@ impl PinnedKeys {
 
     /// An action must not undo a version that its author has not seen. The same document undoes nothing, so an action
     /// can be carried out again after a crash.
-    pub(crate) fn plan(&self, action: &PinsAction) -> Planned<()> {
+    pub(crate) fn plan(&self, action: &PinsAction) -> PlanResult<()> {
         let PinsAction::Pins { replaces, before, after } = action;
         let (version, pins) = self.version_and_pins();
         if (version, &pins) == (*replaces, before) || pins == *after {

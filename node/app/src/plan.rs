@@ -10,7 +10,7 @@ use comity_store::records::RecordError;
 use crate::error::{AppError, InternalError};
 
 /// A plan, or why there is none.
-pub(crate) type Planned<T> = Result<T, ActionObstacle>;
+pub(crate) type PlanResult<T> = Result<T, ActionObstacle>;
 
 /// Why an action cannot be carried out now.
 #[derive(Debug)]
@@ -31,7 +31,7 @@ impl ActionObstacle {
     }
 
     /// The error of the first, with all that has changed. `Ok` if there is none.
-    pub(crate) fn ensure_none(obstacles: impl IntoIterator<Item = Self>) -> Planned<()> {
+    pub(crate) fn ensure_none(obstacles: impl IntoIterator<Item = Self>) -> PlanResult<()> {
         let mut obstacles = obstacles.into_iter();
         let Some(Self { error, changed }) = obstacles.next() else { return Ok(()) };
         let changed = changed.into_iter().chain(obstacles.flat_map(|next| next.changed)).collect();

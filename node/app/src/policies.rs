@@ -41,7 +41,7 @@ use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::members::Members;
 use crate::monitor::NodeMonitor;
-use crate::plan::{ActionObstacle, PlanContext, Planned};
+use crate::plan::{ActionObstacle, PlanContext, PlanResult};
 use crate::policies::files::{PolicyFilesError, check_files, policy_path, write_atomically};
 use crate::service::app_service;
 
@@ -177,7 +177,7 @@ impl Policies {
     }
 
     /// An action says all that it writes, so its plan is only that nothing prevents it. Its text is checked at the request.
-    pub(crate) async fn plan(&self, occasion: PlanContext<'_>, action: &PolicyAction) -> Planned<()> {
+    pub(crate) async fn plan(&self, occasion: PlanContext<'_>, action: &PolicyAction) -> PlanResult<()> {
         let changed = self.replaced_unseen(occasion, action).await?;
         if !changed.is_empty() {
             let problem =

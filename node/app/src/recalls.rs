@@ -35,7 +35,7 @@ use crate::dossiers::given::Addressees;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
 use crate::members::Members;
-use crate::plan::{PlanContext, Planned};
+use crate::plan::{PlanContext, PlanResult};
 use crate::policies::Policies;
 use crate::records::cautions::RecordCautions;
 use crate::records::drafting::RecordEditor;
@@ -319,7 +319,7 @@ impl Recalls {
     /// These actions say all that they write, so their plan is only that nothing prevents it.
     ///
     /// INVARIANT: no share and no edit prevents a recall or a taking back.
-    pub(crate) async fn plan(&self, occasion: PlanContext<'_>, action: &RecallAction) -> Planned<()> {
+    pub(crate) async fn plan(&self, occasion: PlanContext<'_>, action: &RecallAction) -> PlanResult<()> {
         match action {
             RecallAction::Recall { recall, id, .. } => self.plan_recall(recall.about, *id).await,
             RecallAction::RecallLost { record: Some(record), .. } => Ok(self.ensure_is_lost(occasion, *record).await?),
@@ -335,7 +335,7 @@ impl Recalls {
     }
 
     /// A record has one recall, which may be this one from before a crash.
-    async fn plan_recall(&self, record: RecordId, id: RecordId) -> Planned<()> {
+    async fn plan_recall(&self, record: RecordId, id: RecordId) -> PlanResult<()> {
         match self.store.recalls().get(record).await.map_err(InternalError::Store)? {
             Some(made) if made.record == record && made.recall != id => {
                 Err(RecordError::Recalled { id: record, at: made.started }.into())

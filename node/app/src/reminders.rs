@@ -14,7 +14,7 @@ use tokio::time::Instant;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::reminders::told::{DueItems, SentReminders};
-use crate::reminders::waiting::Waiting;
+use crate::reminders::waiting::PendingItem;
 use crate::service::app_service;
 use crate::tasks::{COMPARISON_WAIT, Tasks};
 
@@ -64,7 +64,7 @@ impl Reminders {
         let mut waits = Vec::with_capacity(people.len());
         for person in people {
             let found = self.tasks.to_notify(person, patient_until.saturating_duration_since(Instant::now())).await;
-            waits.push((person, Waiting::of(&found), found.unread()));
+            waits.push((person, PendingItem::of(&found), found.unread()));
         }
         let mut told = self.told.lock().await;
         let told = self.read(&mut told).await?;

@@ -39,7 +39,7 @@ pub struct CallGuard {
 }
 
 /// What a request created.
-pub(crate) enum Created<T, Id> {
+pub(crate) enum CreatedResource<T, Id> {
     Now(T),
     /// The request is a repetition. Check access again before showing what has this id.
     Before(Id),
@@ -71,19 +71,19 @@ pub(crate) async fn create_once<T, Id, F>(
     kind: RequestKind,
     request: Option<RequestId>,
     create: impl FnOnce(Option<RequestId>) -> F,
-) -> Result<Created<T, Id>, AppError>
+) -> Result<CreatedResource<T, Id>, AppError>
 where
     Id: FromStr + Display,
     F: Future<Output = Result<T, AppError>>,
 {
-    let Some(request) = request else { return create(None).await.map(Created::Now) };
+    let Some(request) = request else { return create(None).await.map(CreatedResource::Now) };
     match begin(store, author, kind, request.text.clone()).await? {
-        CallStart::New(_guard) => create(Some(request)).await.map(Created::Now),
+        CallStart::New(_guard) => create(Some(request)).await.map(CreatedResource::Now),
         CallStart::Answered(AnsweredBefore(before)) => {
             let id = std::str::from_utf8(&before.answer).ok().and_then(|id| id.parse::<Id>().ok());
             let id = id.ok_or(InternalError::Store(StoreError::Corrupt { column: "answer" }))?;
             if before.digest == request.digest {
-                Ok(Created::Before(id))
+                Ok(CreatedResource::Before(id))
             } else {
                 Err(reused(&format!(", which created {id}")))
             }

@@ -15,13 +15,13 @@ use serde::{Deserialize, Serialize};
 pub struct ReviewReasons {
     pub marking: Marking,
     pub text: String,
-    pub entries: BTreeMap<EntryId, Examined>,
+    pub entries: BTreeMap<EntryId, ExaminedMaterial>,
 }
 
 /// What the author had before them.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Examined {
+pub struct ExaminedMaterial {
     /// The digest of the entry's text.
     pub text: Hex32,
     pub evidence: BTreeSet<RecordId>,

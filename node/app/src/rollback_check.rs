@@ -28,7 +28,7 @@ use crate::access_log::AccessLog;
 use crate::boxed::boxed;
 use crate::error::AppError;
 use crate::members::Members;
-use crate::rollback_check::serving_state::{ServingState, Unconfirmed, WitnessHealth, Witnesses};
+use crate::rollback_check::serving_state::{ServingState, UnconfirmedStart, WitnessHealth, Witnesses};
 use crate::service::app_service;
 
 /// Rounds of cosigning that run or wait at one time.
@@ -49,7 +49,7 @@ pub struct Fields {
     access_log: AccessLog,
     state: watch::Sender<ServingState>,
     /// Set after an unconfirmed start, until enough members have answered.
-    unconfirmed: Mutex<Option<Unconfirmed>>,
+    unconfirmed: Mutex<Option<UnconfirmedStart>>,
     /// How many leaves the access log had when this process began.
     size_at_start: u64,
     /// What other members reported about this node's access log. At most one item per member.
@@ -116,7 +116,7 @@ impl RollbackCheck {
     }
 
     /// Who started this node unconfirmed, until enough witnesses have answered.
-    pub fn unconfirmed(&self) -> Option<Unconfirmed> {
+    pub fn unconfirmed(&self) -> Option<UnconfirmedStart> {
         self.unconfirmed.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
@@ -273,7 +273,7 @@ impl RollbackCheck {
     /// Ends the unconfirmed state after enough witnesses have answered, and records that.
     async fn confirm(&self, heard: usize, needed: usize) {
         let over = self.unconfirmed.lock().unwrap_or_else(PoisonError::into_inner).take();
-        let Some(Unconfirmed { by, since }) = over else { return };
+        let Some(UnconfirmedStart { by, since }) = over else { return };
         tracing::info!(heard, needed, "the access log is confirmed: it is what other members saw of it");
         let served = format!("{heard} heard, {needed} needed; served on the word of {by} since {since}");
         self.access_log
@@ -359,7 +359,8 @@ impl RollbackCheck {
         self.state.send_if_modified(|state| {
             let waits = matches!(state, ServingState::Waiting { .. });
             if waits {
-                *self.unconfirmed.lock().unwrap_or_else(PoisonError::into_inner) = Some(Unconfirmed { by, since: now });
+                *self.unconfirmed.lock().unwrap_or_else(PoisonError::into_inner) =
+                    Some(UnconfirmedStart { by, since: now });
                 *state = ServingState::Serving;
             }
             waits

@@ -12,7 +12,7 @@ use comity_store::records::StoredRecord;
 use comity_store::restore::restriction_lines::{GivenDossier, Restriction, RestrictionLine, unknown_person};
 use comity_store::restore::restrictions::StandIn;
 
-use crate::dossiers::given::Written;
+use crate::dossiers::given::DossierWrittenNote;
 use crate::error::{AppError, InternalError};
 use crate::records::notes::stored::{ExcludedFromBatch, Note as _};
 use crate::records::services::RecordServices;
@@ -70,8 +70,8 @@ impl<'a> StandIns<'a> {
 
     async fn dossier(&self, given: &GivenDossier, at: Timestamp) -> Result<StandIn, AppError> {
         let GivenDossier { approval, requested, entry, intended_use, list_size, network, exhibits } = given.clone();
-        let first = self.records.notes.notes::<Written>(&approval, 1).await?.pop();
-        let mut written = first.unwrap_or(Written { at, list_size, network: [].into() });
+        let first = self.records.notes.notes::<DossierWrittenNote>(&approval, 1).await?.pop();
+        let mut written = first.unwrap_or(DossierWrittenNote { at, list_size, network: [].into() });
         written.network.extend(network);
         // The case has the approval's id, so that two lost dossiers do not count as those of one authority.
         let to =

@@ -36,7 +36,7 @@ use futures::future::{BoxFuture, join_all};
 use self::approvals::Whose;
 use self::item::Item;
 pub(crate) use self::services::TaskServices;
-use self::services::{Asking, Pending};
+use self::services::{PendingApprovals, TaskQuery};
 use self::shown::{Place, TaskView};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
@@ -85,7 +85,7 @@ pub struct TaskPage {
 
 /// What some sources have for one person.
 #[derive(Default)]
-pub(crate) struct Found {
+pub(crate) struct FoundTasks {
     pub(crate) items: Vec<Item>,
     /// The source of each item.
     pub(crate) sources: Vec<TaskSource>,
@@ -94,7 +94,7 @@ pub(crate) struct Found {
     pub(crate) incomplete: Vec<Incomplete>,
 }
 
-impl Found {
+impl FoundTasks {
     /// The sources whose items are not known.
     pub(crate) fn unread(&self) -> BTreeSet<TaskSource> {
         let unread = self.incomplete.iter().filter_map(|reason| match reason {
@@ -145,8 +145,8 @@ impl Tasks {
         // Without any id all tasks would be wanted, also for a case of which the person may know nothing.
         about.extend(filter.case.iter().map(CaseId::to_string).chain(case.iter().flatten().cloned()));
         let asking = self.asking(person, &about);
-        let asking = Asking { patience, case: case.as_ref(), with_ticked: filter.ticked, is_grouped, ..asking };
-        let Found { mut items, mut others, mut incomplete, .. } = self.find(asking, &sources).await;
+        let asking = TaskQuery { patience, case: case.as_ref(), with_ticked: filter.ticked, is_grouped, ..asking };
+        let FoundTasks { mut items, mut others, mut incomplete, .. } = self.find(asking, &sources).await;
         if filter.is_held || after.is_some() {
             others.clear();
         }
@@ -164,10 +164,10 @@ impl Tasks {
     }
 
     /// The items of which a person is notified. Drafts are the ministry's own work in progress, and are left out.
-    pub(crate) async fn to_notify(&self, person: &SpiffeId, patience: Duration) -> Found {
+    pub(crate) async fn to_notify(&self, person: &SpiffeId, patience: Duration) -> FoundTasks {
         let mut sources = self.sources_of(person.role());
         sources.retain(|source| *source != TaskSource::Drafts);
-        self.find(Asking { patience, ..self.asking(person, &BTreeSet::new()) }, &sources).await
+        self.find(TaskQuery { patience, ..self.asking(person, &BTreeSet::new()) }, &sources).await
     }
 
     fn sources_of(&self, role: Role) -> Vec<TaskSource> {
@@ -185,12 +185,12 @@ impl Tasks {
         S::ALL.iter().copied().filter(|source| is_for_role(source) && (has_list || !reads_list(*source))).collect()
     }
 
-    fn asking<'a>(&self, person: &'a SpiffeId, about: &'a BTreeSet<String>) -> Asking<'a> {
-        Asking {
+    fn asking<'a>(&self, person: &'a SpiffeId, about: &'a BTreeSet<String>) -> TaskQuery<'a> {
+        TaskQuery {
             person,
             own: self.members.member(),
             now: comity_system::now(),
-            pending: Pending::default(),
+            pending: PendingApprovals::default(),
             patience: Duration::ZERO,
             about,
             case: None,
@@ -200,9 +200,9 @@ impl Tasks {
     }
 
     /// The open items, or else those that were ticked off.
-    async fn find(&self, asking: Asking<'_>, sources: &[TaskSource]) -> Found {
-        let Asking { person, now, about, case, with_ticked, .. } = asking;
-        let mut found = Found::default();
+    async fn find(&self, asking: TaskQuery<'_>, sources: &[TaskSource]) -> FoundTasks {
+        let TaskQuery { person, now, about, case, with_ticked, .. } = asking;
+        let mut found = FoundTasks::default();
         let is_wanted =
             |item: &Item| (case.is_some() || item.is_about_any(about)) && item.ticked.is_some() == with_ticked;
         let mut fail = |part: TaskSource, error: AppError| {
@@ -210,13 +210,13 @@ impl Tasks {
             found.incomplete.push(Incomplete::Failed { part });
         };
         let pending = match self.approvals.undecided(person, now).await {
-            Ok(approvals) => Pending::new(approvals),
+            Ok(approvals) => PendingApprovals::new(approvals),
             Err(error) => {
                 fail(TaskSource::Approvals, error);
-                Pending::default()
+                PendingApprovals::default()
             }
         };
-        let asking = Asking { pending, ..asking };
+        let asking = TaskQuery { pending, ..asking };
         let mut is_comparing = false;
         let mut has_unknown_case = false;
         for (source, read) in sources.iter().zip(join_all(sources.iter().map(|it| self.read(*it, &asking))).await) {
@@ -254,7 +254,7 @@ impl Tasks {
     }
 
     /// `None` while the official lists are being compared.
-    fn read<'a>(&'a self, source: TaskSource, of: &'a Asking) -> BoxFuture<'a, Result<Option<Vec<Item>>, AppError>> {
+    fn read<'a>(&'a self, source: TaskSource, of: &'a TaskQuery) -> BoxFuture<'a, Result<Option<Vec<Item>>, AppError>> {
         Box::pin(async move {
             Ok(Some(match source {
                 TaskSource::Approvals => self.waiting_approvals(of, Whose::Own).await?,

@@ -26,7 +26,7 @@ use comity_store::{KeyFile, NationalStore, StoreLocation};
 use tempfile::TempDir;
 
 use crate::action::ApprovalRequest;
-use crate::approvals::view::{ApprovalView, BatchDecision, Decided};
+use crate::approvals::view::{ApprovalView, ApproverDecision, BatchDecision};
 use crate::boxed::boxed;
 use crate::error::AppError;
 use crate::members::Keys;
@@ -167,7 +167,7 @@ impl TestNode {
     /// Lets [`approver`] approve, and waits until it is carried out.
     #[boxed]
     pub(crate) async fn approve_with(&self, id: &str, decision: BatchDecision) -> Result<ApprovalView, AppError> {
-        let mut view = self.approvals.decide(&approver(), id, Decided::YesToSet(decision)).await?;
+        let mut view = self.approvals.decide(&approver(), id, ApproverDecision::YesToSet(decision)).await?;
         while view.approval.state == ApprovalState::Running {
             tokio::time::sleep(Duration::from_millis(50)).await;
             view = self.approvals.approval(&approver(), id).await?;

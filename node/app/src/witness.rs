@@ -38,7 +38,7 @@ pub struct OfferedHead {
 
 /// The result of checking an offered head.
 #[derive(Debug)]
-pub enum Witnessing {
+pub enum HeadCheckResult {
     /// It continues the last head, and is stored as the latest.
     Taken(TakenHead),
     /// It is not cosigned. Has the conflicting head, if any.
@@ -47,7 +47,7 @@ pub enum Witnessing {
 
 /// The answer to a head that was taken.
 #[derive(Debug, Clone, PartialEq)]
-pub enum Cosigning {
+pub enum CosignAnswer {
     /// The head with this node's cosignature.
     Cosigned(SignedCheckpoint),
     /// The log must first prove that it continues this head, which another witness has reported.
@@ -109,7 +109,11 @@ impl Witness {
     /// # Errors
     /// It is not signed by the member's node, or not of its log; or the store failed, and nothing may be signed.
     #[boxed]
-    pub async fn witness_access_log(&self, member: MemberId, offered: OfferedHead) -> Result<Witnessing, AppError> {
+    pub async fn witness_access_log(
+        &self,
+        member: MemberId,
+        offered: OfferedHead,
+    ) -> Result<HeadCheckResult, AppError> {
         let cosigned = heads::parse(&offered.note)?;
         let key = self.members.node_key_of(member)?.0;
         let (note, incarnation) = heads::verify(&cosigned, &self.trust_domain_of(member)?, &[key])?;
@@ -133,7 +137,7 @@ impl Witness {
         match taken.map_err(InternalError::Store)? {
             Witnessed::Taken { at, is_new } => {
                 let head = TakenHead { member, incarnation, note, at, is_new, consistency, old_size, _guard: guard };
-                Ok(Witnessing::Taken(head))
+                Ok(HeadCheckResult::Taken(head))
             }
             Witnessed::Refused(why, known) => {
                 if why == Unwitnessed::WentBack {
@@ -142,7 +146,7 @@ impl Witness {
                 if why.is_evidence() {
                     tracing::error!(%member, why = why.as_str(), "a member's access log contradicts what it signed before: both heads are kept");
                 }
-                Ok(Witnessing::Refused(known))
+                Ok(HeadCheckResult::Refused(known))
             }
         }
     }
@@ -153,7 +157,7 @@ impl Witness {
     /// # Errors
     /// The evidence or the cosigned head could not be stored.
     #[boxed]
-    pub async fn cosign(&self, taken: TakenHead, mut others: Vec<Vec<u8>>) -> Result<Cosigning, AppError> {
+    pub async fn cosign(&self, taken: TakenHead, mut others: Vec<Vec<u8>>) -> Result<CosignAnswer, AppError> {
         let (member, incarnation, size) = (taken.member, taken.incarnation, taken.note.checkpoint.size);
         let reported = self.reports().up_to(member, incarnation, size);
         let (same_size, shorter): (Vec<_>, Vec<_>) =
@@ -162,7 +166,7 @@ impl Witness {
         let is_fork = self.keep_fork(member, incarnation, &taken.note, &others, taken.is_new).await?;
         same_size.iter().for_each(|note| self.reports().remove(member, &note.checkpoint));
         if is_fork {
-            return Ok(Cosigning::Conflict);
+            return Ok(CosignAnswer::Conflict);
         }
         if let Some(refusal) = self.check_continues(&taken, shorter).await? {
             return Ok(refusal);
@@ -173,7 +177,7 @@ impl Witness {
         self.consensus.remember_witnessed(head).await.map_err(InternalError::List)?;
         let mut cosigned = SignedCheckpoint::unsigned(note.checkpoint);
         cosigned.cosign(&Genesis::cosigner_name(self.members.trust_domain()), &self.members.keys().node, at);
-        Ok(Cosigning::Cosigned(cosigned))
+        Ok(CosignAnswer::Cosigned(cosigned))
     }
 
     /// Checks a head against the first of the shorter reported heads that this node has not seen itself. Only one is
@@ -185,7 +189,7 @@ impl Witness {
         &self,
         taken: &TakenHead,
         reported: Vec<SignedCheckpoint>,
-    ) -> Result<Option<Cosigning>, AppError> {
+    ) -> Result<Option<CosignAnswer>, AppError> {
         if reported.is_empty() {
             return Ok(None);
         }
@@ -197,7 +201,7 @@ impl Witness {
         let Some(other) = unseen.into_iter().next() else { return Ok(None) };
         let old = other.checkpoint.clone();
         if taken.old_size != old.size {
-            return Ok(Some(Cosigning::ProofNeeded(other)));
+            return Ok(Some(CosignAnswer::ProofNeeded(other)));
         }
         let continues = merkle::check_consistency(&taken.consistency, head.size, head.root, old.size, old.root);
         if !continues {
@@ -207,7 +211,7 @@ impl Witness {
             kept.map_err(InternalError::Store)?;
         }
         self.reports().remove(member, &old);
-        Ok((!continues).then_some(Cosigning::Conflict))
+        Ok((!continues).then_some(CosignAnswer::Conflict))
     }
 
     /// Stores the evidence if another witness has answered with a different head of the same size.

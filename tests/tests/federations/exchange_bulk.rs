@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use comity_app::Decided;
+use comity_app::ApproverDecision;
 use comity_core::audit::access::Outcome;
 use comity_core::sharing::view::{Change, PageItem};
 use comity_core::values::canonical;
@@ -62,7 +62,7 @@ impl Setup {
             .decide_as_seen(
                 (&person("approver/desk-2"), comity_core::values::canonical::Hex32([0; 32])),
                 &asked.approval.id,
-                Decided::Yes(None),
+                ApproverDecision::Yes(None),
                 None,
             )
             .await

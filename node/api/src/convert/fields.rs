@@ -2,7 +2,7 @@
 
 use std::str::FromStr;
 
-use comity_app::{ApprovalView, BatchView, PolicyView, Tabled, ToSign};
+use comity_app::{ApprovalView, BatchView, PolicyView, TabledBytes, ToSign};
 use comity_core::approvals::action::Act;
 use comity_core::approvals::approval::BatchCounts;
 use comity_core::approvals::outcome::Outcome;
@@ -240,7 +240,7 @@ pub(crate) fn segment(segment: ArchivedSegment, is_there: bool) -> v1::ArchivedS
     v1::ArchivedSegment { first, end, file, digest: digest.0.to_vec(), is_there }
 }
 
-pub(crate) fn tabled(tabled: Tabled) -> v1::Tabled {
+pub(crate) fn tabled(tabled: TabledBytes) -> v1::Tabled {
     let text = tabled.text.map(|text| v1::PublicText { salt: text.salt.0.to_vec(), text: text.bytes });
     v1::Tabled { payload: tabled.payload, text }
 }

@@ -5,7 +5,8 @@ use std::fmt::Display;
 use std::str::FromStr;
 
 use comity_app::{
-    ComparedMeasure, Drafted, Drafting, GapDraft, GapDrafts, GapFilter, GapJudged, IncompleteMeasure, ScopeVersion,
+    ComparedMeasure, DraftedItem, GapDraft, GapDraftOptions, GapDrafts, GapFilter, GapJudged, IncompleteMeasure,
+    ScopeVersion,
 };
 use comity_core::official::gaps::{Gap, GivenParts};
 use comity_core::official::scope::{Preview, RulePreview};
@@ -98,10 +99,10 @@ pub(crate) fn drafting(
     marking: &[u8],
     together: Option<v1::DraftTogether>,
     replace: Option<v1::DraftTogether>,
-) -> Result<Drafting, Status> {
+) -> Result<GapDraftOptions, Status> {
     let replaces = replace.is_some();
     let Some(v1::DraftTogether { marking, legal_act, from, imposes, overwrite }) = replace.or(together) else {
-        return Ok(Drafting::Singly(checked_marking("marking", marking)?));
+        return Ok(GapDraftOptions::Singly(checked_marking("marking", marking)?));
     };
     let given = GivenParts {
         legal_act: Some(legal_act).filter(|act| !act.is_empty()),
@@ -110,7 +111,7 @@ pub(crate) fn drafting(
         overwrite,
     };
     let marking = (!marking.is_empty()).then(|| checked_marking("together.marking", &marking)).transpose()?;
-    Ok(if replaces { Drafting::Replace(given) } else { Drafting::Together { marking, given } })
+    Ok(if replaces { GapDraftOptions::Replace(given) } else { GapDraftOptions::Together { marking, given } })
 }
 
 fn checked_marking(field: &str, json: &[u8]) -> Result<Marking, Status> {
@@ -144,8 +145,8 @@ fn gap_draft(draft: GapDraft, scope: &AccessScope) -> v1::GapDraft {
         ..Default::default()
     };
     match draft.what {
-        Drafted::Proposal(id) => v1::GapDraft { proposal: id.to_string(), ..common },
-        Drafted::Measure { measure, is_from_typed, approval: asked } => v1::GapDraft {
+        DraftedItem::Proposal(id) => v1::GapDraft { proposal: id.to_string(), ..common },
+        DraftedItem::Measure { measure, is_from_typed, approval: asked } => v1::GapDraft {
             from_is_typed: is_from_typed,
             approval: asked.map(|asked| approval(*asked, true, scope)),
             from: measure.from.to_string(),

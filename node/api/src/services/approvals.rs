@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use comity_app::{ApprovalDetails, ApprovalView, Decided, ListedAlready, Node, ServingState};
+use comity_app::{ApprovalDetails, ApprovalView, ApproverDecision, ListedAlready, Node, ServingState};
 use comity_core::FieldProblem;
 use comity_core::SpiffeId;
 use comity_core::approvals::action::{Action, PolicyAction, RecallAction, TakeBack};
@@ -181,9 +181,11 @@ impl v1::approval_service_server::ApprovalService for Approvals {
         let request = request.into_inner();
         let id = approval_id(&request.id, &scope)?;
         let decided = match (request.approve, request.signature, request.set) {
-            (false, ..) => Decided::No(request.reason),
-            (true, None, Some(set)) => Decided::YesToSet(convert::set_decision(set)?),
-            (true, signature, _) => Decided::Yes(signature.map(|s| convert::signature("signature", s)).transpose()?),
+            (false, ..) => ApproverDecision::No(request.reason),
+            (true, None, Some(set)) => ApproverDecision::YesToSet(convert::set_decision(set)?),
+            (true, signature, _) => {
+                ApproverDecision::Yes(signature.map(|s| convert::signature("signature", s)).transpose()?)
+            }
         };
         let is_approved = request.approve;
         // A node that does not serve only decides approvals that restore its access log.

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use comity_app::{AskedSet, BallotToAcknowledge, ItemQuery, Node, ProposalToTable};
+use comity_app::{BallotToAcknowledge, BatchRequest, ItemQuery, Node, ProposalToTable};
 use comity_core::FieldProblem;
 use comity_core::approvals::action::BatchAction;
 use comity_core::audit::access::{AccessedResource, NOTHING_SHOWN};
@@ -31,7 +31,7 @@ impl Sets {
     async fn requested(
         &self,
         call: Repeatable,
-        set: AskedSet,
+        set: BatchRequest,
         scope: &AccessScope,
     ) -> Result<Response<v1::RequestedSet>, Status> {
         let (view, left_out) = call.ask_set_once(set).await.map_err(status::of)?;

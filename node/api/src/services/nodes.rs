@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use comity_app::{Node, ServingState, Unanswered};
+use comity_app::{GreetingFailure, Node, ServingState};
 use comity_core::audit::access::AccessedResource;
 use comity_core::messages::disk_usage::DiskUsage;
 use comity_core::messages::warning::Warning;
@@ -67,8 +67,8 @@ impl v1::node_service_server::NodeService for Nodes {
                 line: match connection.last {
                     None => String::new(),
                     Some(Ok(())) => "answered".to_owned(),
-                    Some(Err(Unanswered::Slow)) => "slow".to_owned(),
-                    Some(Err(Unanswered::Unreachable)) => "unreachable".to_owned(),
+                    Some(Err(GreetingFailure::Slow)) => "slow".to_owned(),
+                    Some(Err(GreetingFailure::Unreachable)) => "unreachable".to_owned(),
                 },
                 clock_ahead_seconds: connection.clock_ahead_s,
                 document_version: self.node.members.document_version_of(partner.member).map(DocumentVersion::get),

@@ -1,6 +1,6 @@
 //! `RecallService`.
 
-use comity_app::Chosen;
+use comity_app::TakeBackSelection;
 use comity_core::approvals::action::TakeBack;
 use comity_core::audit::access::AccessedResource;
 use comity_core::{FieldProblem, RecordId};
@@ -157,7 +157,7 @@ impl v1::recall_service_server::RecallService for Recalls {
         let v1::TakeBackRecordsRequest { party, records, all, .. } = request.into_inner();
         let party = convert::parse("party", &party)?;
         let chosen = match (all, records.len()) {
-            (true, 0) => Chosen::All,
+            (true, 0) => TakeBackSelection::All,
             (true, _) => {
                 return Err(status::field(
                     "records",
@@ -167,9 +167,9 @@ impl v1::recall_service_server::RecallService for Recalls {
             (false, count) if count > TakeBack::CHOSEN_MAX => {
                 return Err(status::field("records", FieldProblem::none_or_too_many(count, TakeBack::CHOSEN_MAX)));
             }
-            (false, _) => {
-                Chosen::Records(records.iter().map(|id| record_id("records", id, &scope)).collect::<Result<_, _>>()?)
-            }
+            (false, _) => TakeBackSelection::Records(
+                records.iter().map(|id| record_id("records", id, &scope)).collect::<Result<_, _>>()?,
+            ),
         };
         let asked = call
             .ask_once(self.node.recalls.request_taking_back(&caller.peer.id, party, chosen))

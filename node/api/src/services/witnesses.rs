@@ -1,6 +1,6 @@
 //! `WitnessService`: cosigning other members' access logs.
 
-use comity_app::{Cosigning, OfferedHead, Witnessing};
+use comity_app::{CosignAnswer, HeadCheckResult, OfferedHead};
 use comity_core::FieldProblem;
 use comity_core::audit::access::AccessLeaf;
 use comity_core::audit::access::witness::{OPENINGS_MAX, Opening};
@@ -71,15 +71,15 @@ impl v1::witness_service_server::WitnessService for Witnesses {
         // INVARIANT: a caller can only get its own log cosigned.
         let member = caller.peer.member;
         let (cosigned, known) = match self.node.witness.witness_access_log(member, offered).await.map_err(status::of)? {
-            Witnessing::Taken(head) => {
+            HeadCheckResult::Taken(head) => {
                 let others = ask_neighbours(&self.node, member, head.note()).await;
                 match self.node.witness.cosign(head, others).await.map_err(status::of)? {
-                    Cosigning::Cosigned(note) => (Some(note), None),
-                    Cosigning::ProofNeeded(reported) => (None, Some(reported)),
-                    Cosigning::Conflict => (None, None),
+                    CosignAnswer::Cosigned(note) => (Some(note), None),
+                    CosignAnswer::ProofNeeded(reported) => (None, Some(reported)),
+                    CosignAnswer::Conflict => (None, None),
                 }
             }
-            Witnessing::Refused(known) => (None, known.map(|note| *note)),
+            HeadCheckResult::Refused(known) => (None, known.map(|note| *note)),
         };
         let bytes = |note: Option<SignedCheckpoint>| note.map(|note| note.to_bytes()).unwrap_or_default();
         Ok(Response::new(v1::AddCheckpointResponse { cosigned: bytes(cosigned), known: bytes(known) }))

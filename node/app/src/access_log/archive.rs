@@ -30,7 +30,7 @@ const FILLS_FOR: Duration = Duration::from_secs(30 * 24 * 3_600);
 
 /// The result of one archiving step.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Archived {
+pub struct ArchiveStepResult {
     /// The leaves that were moved, and their file.
     pub segment: Option<ArchivedSegment>,
     /// How many more leaves can be archived.
@@ -53,7 +53,7 @@ impl AccessLog {
     ///
     /// # Errors
     /// The instant is too recent, or the file cannot be written or verified. The leaves then stay in the store.
-    pub async fn archive_before(&self, before: Timestamp) -> Result<Archived, AppError> {
+    pub async fn archive_before(&self, before: Timestamp) -> Result<ArchiveStepResult, AppError> {
         if before > earlier(comity_system::now(), self.settings.archive_age) {
             let days = self.settings.archive_age.as_secs() / (24 * 3_600);
             let problem = format!(
@@ -84,7 +84,7 @@ impl AccessLog {
         before: Timestamp,
         overdue: Option<Timestamp>,
         encoding: Encoding,
-    ) -> Result<Archived, AppError> {
+    ) -> Result<ArchiveStepResult, AppError> {
         let log = self.clone();
         let archived = tokio::spawn(async move { log.archive_next(before, overdue, encoding).await }).await;
         archived.map_err(|error| self.archive_error(&error))?
@@ -97,7 +97,7 @@ impl AccessLog {
         before: Timestamp,
         overdue: Option<Timestamp>,
         encoding: Encoding,
-    ) -> Result<Archived, AppError> {
+    ) -> Result<ArchiveStepResult, AppError> {
         // One at a time, because each segment begins where the last one ended.
         let _guard = self.archiving.lock().await;
         let first = self.stored.archived();
@@ -105,14 +105,14 @@ impl AccessLog {
         let end = if overdue.is_some() { old } else { old.min(self.reviewed().await?) };
         let unreviewed = old.saturating_sub(end.max(first));
         if first >= end {
-            return Ok(Archived { segment: None, remaining: 0, unreviewed });
+            return Ok(ArchiveStepResult { segment: None, remaining: 0, unreviewed });
         }
         let most = first..end.min(first.saturating_add(SEGMENT_LEAVES));
         let to = self.stored.segment_end(most, SEGMENT_MAX_BYTES).await.map_err(InternalError::from)?;
         if let Some(overdue) = overdue.filter(|_| to == end)
             && self.archivable(overdue).await? <= first
         {
-            return Ok(Archived { segment: None, remaining: end - first, unreviewed });
+            return Ok(ArchiveStepResult { segment: None, remaining: end - first, unreviewed });
         }
         let segment = self.file_of(first..to, encoding).await?;
         let to = segment.end;
@@ -126,7 +126,7 @@ impl AccessLog {
             ..AccessRecord::new(comity_system::now(), "this node", SEGMENT_ARCHIVED)
         };
         self.stored.archive(record).await.map_err(AppError::of_search)?;
-        Ok(Archived { segment: Some(segment), remaining: end - to, unreviewed })
+        Ok(ArchiveStepResult { segment: Some(segment), remaining: end - to, unreviewed })
     }
 
     /// The leaf before which an administrator may archive, without taking anything out of the auditors' sight.

@@ -8,7 +8,7 @@ use comity_store::StoreError;
 use comity_store::audit::used_keys::OlderKey;
 
 use crate::access_log::AccessLog;
-use crate::access_log::unwritten::Unrecorded;
+use crate::access_log::unwritten::RecordingError;
 use crate::boxed::boxed;
 
 impl AccessLog {
@@ -23,7 +23,7 @@ impl AccessLog {
         from: String,
         port: Port,
         certificate: &LoggedCertificate,
-    ) -> Result<(), Unrecorded> {
+    ) -> Result<(), RecordingError> {
         let record = AccessRecord {
             who: Some(who.clone()),
             member: Some(member),

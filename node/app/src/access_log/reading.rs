@@ -14,7 +14,7 @@ use tokio::sync::watch;
 use tokio_util::task::AbortOnDropHandle;
 
 use crate::access_log::AccessLog;
-use crate::access_log::searching::Searched;
+use crate::access_log::searching::SearchStep;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 
@@ -89,7 +89,7 @@ impl AccessLog {
         let mut scans = 0;
         while !range.is_empty() && records.len() < limit && bytes < ANSWER_FULL_BYTES && scans < ANSWER_MAX_SCANS {
             let step = STEP_LEAVES.min(limit - records.len());
-            let Searched { found, rest, was_archive } =
+            let SearchStep { found, rest, was_archive } =
                 self.search_step(filter, Order::NewestFirst, range, step).await?;
             range = rest;
             if found.len() < step {

@@ -7,7 +7,7 @@ use comity_core::audit::access::{AccessRecord, AccessedResource, Outcome};
 use comity_store::AccessLogError;
 
 use crate::access_log::AccessLog;
-use crate::access_log::unwritten::{Unrecorded, shortened, withheld};
+use crate::access_log::unwritten::{RecordingError, shortened, withheld};
 use crate::boxed::boxed;
 use crate::error::InternalError;
 
@@ -101,11 +101,11 @@ impl AccessLog {
     /// The complete record is not in the log, so the call must not be answered. A call that was carried out is recorded
     /// later, as [`Outcome::Withheld`].
     #[boxed]
-    pub async fn record_call(&self, record: AccessRecord, reached_handler: bool) -> Result<(), Unrecorded> {
+    pub async fn record_call(&self, record: AccessRecord, reached_handler: bool) -> Result<(), RecordingError> {
         if !reached_handler && !self.can_record() {
             // Do not try a failing disk for every call. A background task detects when the log works again.
             self.unwritten.with(|kept| kept.count(record));
-            return Err(Unrecorded::Unwritable);
+            return Err(RecordingError::Unwritable);
         }
         let Err(error) = self.stored.append(&record).await else { return Ok(()) };
         let (request_id, outcome) = (record.request_id.as_deref().unwrap_or_default(), record.outcome.as_str());
@@ -113,10 +113,10 @@ impl AccessLog {
         let record = withheld(record);
         if matches!(error, AccessLogError::TooLarge { .. }) {
             self.record_now_or_later(shortened(record)).await;
-            return Err(Unrecorded::TooLarge);
+            return Err(RecordingError::TooLarge);
         }
         self.unwritten.with(|kept| if reached_handler { kept.keep(record) } else { kept.count(record) });
-        Err(Unrecorded::Unwritable)
+        Err(RecordingError::Unwritable)
     }
 
     /// Writes the record of a completed action, now or as soon as the log can be written.

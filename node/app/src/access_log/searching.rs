@@ -16,7 +16,7 @@ const SCAN_LEAVES: u64 = 65_536;
 const STEP_SEGMENTS: usize = 1_000;
 
 /// One step of a search.
-pub(crate) struct Searched {
+pub(crate) struct SearchStep {
     pub(crate) found: Vec<StoredLeaf>,
     /// The leaves that are yet to be searched.
     pub(crate) rest: Range<u64>,
@@ -63,7 +63,7 @@ impl AccessLog {
         order: Order,
         range: Range<u64>,
         limit: usize,
-    ) -> Result<Searched, AppError> {
+    ) -> Result<SearchStep, AppError> {
         loop {
             let archived = self.first_unarchived().await?;
             let next = match order {
@@ -97,7 +97,7 @@ impl AccessLog {
                 Order::OldestFirst => last.map_or(part.end, |last| last + 1)..range.end,
                 Order::NewestFirst => range.start..last.unwrap_or(part.start),
             };
-            return Ok(Searched { found, rest, was_archive });
+            return Ok(SearchStep { found, rest, was_archive });
         }
     }
 

@@ -23,7 +23,7 @@ const UNAVAILABLE: &str = "ACCESS_LOG_UNAVAILABLE";
 
 /// Why the complete record of a call is not in the log. Such a call is not answered.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-pub enum Unrecorded {
+pub enum RecordingError {
     /// The log cannot be written. The record is kept until it can.
     #[error("the access log cannot be written")]
     Unwritable,
@@ -34,7 +34,7 @@ pub enum Unrecorded {
 
 /// The records that are not written yet.
 #[derive(Debug, Default)]
-pub(super) struct Unwritten {
+pub(super) struct UnwrittenRecords {
     pub(super) kept: Mutex<Buffer>,
     pub(super) added: Notify,
 }
@@ -123,7 +123,7 @@ pub(super) fn shortened(mut record: AccessRecord) -> AccessRecord {
     record
 }
 
-impl Unwritten {
+impl UnwrittenRecords {
     pub(super) fn with(&self, change: impl FnOnce(&mut Buffer)) {
         change(&mut self.kept.lock().unwrap_or_else(PoisonError::into_inner));
         self.added.notify_one();

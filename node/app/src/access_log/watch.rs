@@ -12,7 +12,7 @@ use tokio::sync::watch;
 
 use crate::access_log::AccessLog;
 use crate::access_log::reading::{STEP_LEAVES, parse_record};
-use crate::access_log::searching::Searched;
+use crate::access_log::searching::SearchStep;
 use crate::boxed::boxed;
 use crate::error::AppError;
 use crate::watchers::WatchPermit;
@@ -165,7 +165,7 @@ impl AccessWatch {
         let mut bytes = 0;
         while self.next < end && records.len() < BATCH_MAX_RECORDS && bytes < BATCH_FULL_BYTES {
             let step = self.log.search_step(&self.filter, Order::OldestFirst, self.next..end, STEP_LEAVES);
-            let Searched { found, rest, .. } = step.await?;
+            let SearchStep { found, rest, .. } = step.await?;
             self.next = rest.start;
             for stored in found {
                 bytes += stored.leaf.record.len();

@@ -17,19 +17,19 @@ use crate::error::InternalError;
 const TEXTS_PER_STEP: usize = 200;
 
 #[derive(Debug, Default)]
-pub(super) struct KeptNetwork(Mutex<Kept>);
+pub(super) struct KeptNetwork(Mutex<GraphCache>);
 
 #[derive(Debug, Default)]
-struct Kept {
+struct GraphCache {
     /// The size of the public log that it is of. `None` if a text had not arrived.
     size: Option<u64>,
     texts: HashMap<Hex32, KeptText>,
-    derived: Derived,
+    derived: DerivedGraph,
 }
 
 /// What follows from the last texts of all entries.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Derived {
+pub(super) struct DerivedGraph {
     pub(super) network: Arc<EntryGraph>,
     pub(super) attacks: Arc<KnownAttacks>,
     pub(super) named: Arc<NameBearers<EntryId>>,
@@ -43,7 +43,7 @@ struct KeptText {
 }
 
 impl KeptNetwork {
-    pub(super) async fn get(&self, consensus: &Consensus) -> Result<Derived, InternalError> {
+    pub(super) async fn get(&self, consensus: &Consensus) -> Result<DerivedGraph, InternalError> {
         let mut kept = self.0.lock().await;
         let newer = consensus.read(|list| {
             let size = Some(list.public_log().size()).filter(|size| kept.size != Some(*size))?;
@@ -81,8 +81,8 @@ impl KeptNetwork {
             }
             let size = missing.iter().all(|digest| texts.contains_key(digest)).then_some(size);
             let derived =
-                Derived { network: EntryGraph::new(linked).into(), attacks: attacks.into(), named: named.into() };
-            *kept = Kept { size, texts, derived };
+                DerivedGraph { network: EntryGraph::new(linked).into(), attacks: attacks.into(), named: named.into() };
+            *kept = GraphCache { size, texts, derived };
         }
         Ok(kept.derived.clone())
     }

@@ -8,12 +8,12 @@ use comity_core::values::canonical::Hex32;
 
 use crate::approvals::Approvals;
 use crate::approvals::annulled::is_about_annulled;
-use crate::approvals::shown::Shown;
+use crate::approvals::shown::ShownAction;
 use crate::error::{AppError, InternalError};
 
 impl Approvals {
     /// The fields that describe an action, including the names in its summary.
-    pub(super) async fn act(&self, shown: Shown<'_>) -> Result<Act, AppError> {
+    pub(super) async fn act(&self, shown: ShownAction<'_>) -> Result<Act, AppError> {
         let (action, about) = (shown.action, shown.action.about());
         let records = if let Action::Set(set) = action { set.items().len() } else { about.records.len() };
         let entry = about.entry.clone();

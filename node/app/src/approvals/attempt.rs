@@ -22,7 +22,7 @@ const STORE_AGAIN_AFTER: Duration = Duration::from_secs(1);
 
 /// How an attempt ends.
 #[derive(Debug, Clone, PartialEq)]
-pub(super) enum Ending {
+pub(super) enum AttemptResult {
     /// The approval is done, or has failed for good.
     Over(Outcome),
     /// It is pending again, with an outcome if this attempt may have taken effect.
@@ -34,7 +34,7 @@ pub(super) struct Attempt {
     approvals: Approvals,
     id: String,
     claimed_at: Timestamp,
-    unstored: Option<Ending>,
+    unstored: Option<AttemptResult>,
 }
 
 impl Approvals {
@@ -47,11 +47,11 @@ impl Approvals {
     ) -> Result<(Attempt, Approval), AppError> {
         let claimed_at = comity_system::now();
         // A database server can commit the claim, and fail before it says so.
-        let unstored = Some(Ending::Pending(None));
+        let unstored = Some(AttemptResult::Pending(None));
         let mut attempt = Attempt { approvals: self.clone(), id: id.to_owned(), claimed_at, unstored };
         match self.store.approvals().claim_set(id, approver, struck, claimed_at).await {
             Ok(claimed) => {
-                attempt.unstored = Some(Ending::Pending(Some(Outcome::Interrupted)));
+                attempt.unstored = Some(AttemptResult::Pending(Some(Outcome::Interrupted)));
                 Ok((attempt, claimed))
             }
             Err(error) => {
@@ -61,10 +61,10 @@ impl Approvals {
         }
     }
 
-    async fn store_ending(&self, id: &str, ending: Ending) -> Result<Approval, ApprovalError> {
+    async fn store_ending(&self, id: &str, ending: AttemptResult) -> Result<Approval, ApprovalError> {
         match ending {
-            Ending::Over(outcome) => self.store.approvals().finish(id, outcome).await,
-            Ending::Pending(underway) => {
+            AttemptResult::Over(outcome) => self.store.approvals().finish(id, outcome).await,
+            AttemptResult::Pending(underway) => {
                 let pending = self.store.approvals().put_back(id, underway).await?;
                 // Its command may have committed a moment ago.
                 self.to_settle.notify_one();
@@ -73,7 +73,7 @@ impl Approvals {
         }
     }
 
-    async fn store_ending_when_possible(self, id: String, claimed_at: Timestamp, ending: Ending) {
+    async fn store_ending_when_possible(self, id: String, claimed_at: Timestamp, ending: AttemptResult) {
         loop {
             match self.store_ending_of_claim(&id, claimed_at, ending.clone()).await {
                 // The store ends it when it is opened again.
@@ -93,7 +93,7 @@ impl Approvals {
         &self,
         id: &str,
         claimed_at: Timestamp,
-        ending: Ending,
+        ending: AttemptResult,
     ) -> Result<(), ApprovalError> {
         let found = self.store.approvals().get(id).await?;
         if found.is_some_and(|found| found.state == ApprovalState::Running && found.decided == Some(claimed_at)) {
@@ -107,7 +107,7 @@ impl Approvals {
 }
 
 impl Attempt {
-    pub(super) async fn end(mut self, ending: Ending) -> Result<Approval, AppError> {
+    pub(super) async fn end(mut self, ending: AttemptResult) -> Result<Approval, AppError> {
         self.unstored = Some(ending.clone());
         let ended = self.approvals.store_ending(&self.id, ending).await?;
         self.unstored = None;
@@ -126,23 +126,23 @@ impl Drop for Attempt {
 
 /// How an attempt at a single action ends after an error, and what its approver is told. `claimed` has an outcome if
 /// an earlier attempt may have taken effect.
-pub(super) fn ending_after(claimed: &Approval, action: &Action, error: AppError) -> (Ending, AppError) {
+pub(super) fn ending_after(claimed: &Approval, action: &Action, error: AppError) -> (AttemptResult, AppError) {
     if let AppError::Unsettled(_) = error {
         let underway = if claimed.kind.goes_to_log() { Outcome::Submitted } else { Outcome::Interrupted };
-        return (Ending::Pending(Some(underway)), error);
+        return (AttemptResult::Pending(Some(underway)), error);
     }
     // INVARIANT: a command that other nodes may hold is not reported as failed. They know nothing of local obstacles.
     if claimed.may_be_submitted() && !error.is_final_refusal() {
-        return (Ending::Pending(None), error.unsettled());
+        return (AttemptResult::Pending(None), error.unsettled());
     }
     let was_interrupted = claimed.outcome.is_some() && !claimed.kind.goes_to_log();
     let with_doubt = |error: AppError| if was_interrupted { error.unsettled() } else { error };
     if may_pass(&error) {
-        return (Ending::Pending(None), with_doubt(error));
+        return (AttemptResult::Pending(None), with_doubt(error));
     }
     let error = explain_failure(action, error);
     let failed = Outcome::Failed { reason: Some(error.reason()), message: error.to_string() };
-    (Ending::Over(failed), with_doubt(error))
+    (AttemptResult::Over(failed), with_doubt(error))
 }
 
 /// Whether approving again can succeed.

@@ -12,7 +12,7 @@ use comity_store::approvals::{Approval, ApprovalError, ApprovalState};
 use comity_store::restore::restriction_lines::Restriction;
 
 use crate::approvals::Approvals;
-use crate::approvals::attempt::{Attempt, Ending};
+use crate::approvals::attempt::{Attempt, AttemptResult};
 use crate::approvals::batch_signing::ensure_items_exist;
 use crate::approvals::view::{ApprovalView, BatchDecision};
 use crate::boxed::boxed;
@@ -88,9 +88,9 @@ impl Approvals {
             Ok(_) => {}
         }
         let ending = match &carried_out {
-            Ok((outcome, 0)) => Ending::Over(outcome.clone()),
+            Ok((outcome, 0)) => AttemptResult::Over(outcome.clone()),
             // INVARIANT: a set with an item that may still commit is neither done nor failed.
-            Ok(_) | Err(_) => Ending::Pending(Some(Outcome::Submitted)),
+            Ok(_) | Err(_) => AttemptResult::Pending(Some(Outcome::Submitted)),
         };
         attempt.end(ending).await?;
         carried_out.map(drop)

@@ -17,7 +17,7 @@ use comity_store::approvals::{ApprovalState, StoredOutcome};
 use crate::approvals::Approvals;
 use crate::approvals::batch_signing::ensure_items_exist;
 use crate::approvals::ineffective::IneffectiveReason;
-use crate::approvals::shown::Shown;
+use crate::approvals::shown::ShownAction;
 use crate::approvals::view::ToSign;
 use crate::ballots::cautions::entry_cautions::GapsOfEntries;
 use crate::ballots::planning::batch_items::{BatchItem, Next};
@@ -162,7 +162,8 @@ impl Approvals {
             // An interrupted set waits again, although some of its items have their results.
             let closed = view.basis.closed.or_else(|| (!item.state.is_open()).then(comity_system::now));
             let action = Action::Command(item.action.clone());
-            let (shown, records) = (Shown { action: &action, closed, ..Shown::of(&view) }, action.records());
+            let (shown, records) =
+                (ShownAction { action: &action, closed, ..ShownAction::of(&view) }, action.records());
             if closed.is_some() && item.has_changed {
                 let decided = self.details(person, shown, &records).await?;
                 item.part = decided.new_text();
@@ -177,7 +178,7 @@ impl Approvals {
             } else {
                 // The reader is cleared for every version that the set names.
                 let draft = item.proposal.as_ref().filter(|_| !item.has_changed && shown.is_as_requested());
-                let mut details = self.details(person, Shown { draft, ..shown }, &records).await?;
+                let mut details = self.details(person, ShownAction { draft, ..shown }, &records).await?;
                 self.futility_of_item(person, shown, &item).await?.add_to_details(&mut details);
                 touched = self.documents_in(&details, shown);
                 let tabled = details.motion.as_ref().and_then(Motion::proposal);
@@ -225,7 +226,7 @@ impl Approvals {
     async fn futility_of_item(
         &self,
         person: &SpiffeId,
-        shown: Shown<'_>,
+        shown: ShownAction<'_>,
         item: &BatchItem,
     ) -> Result<IneffectiveReason, AppError> {
         Ok(match &item.next {

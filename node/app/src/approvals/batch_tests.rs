@@ -17,8 +17,8 @@ use comity_store::records::RecordState;
 
 use super::*;
 use crate::approvals::batch_items::{ItemQuery, ItemView};
-use crate::approvals::view::{BatchDecision, Decided};
-use crate::ballots::batches::batch_requests::{AskedSet, ProposalToTable};
+use crate::approvals::view::{ApproverDecision, BatchDecision};
+use crate::ballots::batches::batch_requests::{BatchRequest, ProposalToTable};
 use crate::ballots::requests::acknowledgements::BallotToAcknowledge;
 use crate::test_node::{TestNode, approver, operator, person, policy_officer, proposal};
 
@@ -42,12 +42,12 @@ async fn drafts(node: &TestNode, names: &[&str]) -> Vec<RecordId> {
     ids
 }
 
-async fn request_tabling(node: &TestNode, ids: &[RecordId]) -> Result<AskedSet, AppError> {
+async fn request_tabling(node: &TestNode, ids: &[RecordId]) -> Result<BatchRequest, AppError> {
     let proposals = ids.iter().map(|id| ProposalToTable { id: *id, expected: None, amends: None }).collect();
     node.ballots.batches.request_tablings(&operator(), proposals).await
 }
 
-async fn store(node: &TestNode, set: AskedSet) -> String {
+async fn store(node: &TestNode, set: BatchRequest) -> String {
     node.approvals.ask(set.asked.unwrap()).await.unwrap().approval.id
 }
 
@@ -74,7 +74,7 @@ fn striking(numbers: &[usize]) -> BatchDecision {
     BatchDecision { struck: numbers.iter().copied().collect(), ..BatchDecision::default() }
 }
 
-fn reasons(set: &AskedSet) -> Vec<Reason> {
+fn reasons(set: &BatchRequest) -> Vec<Reason> {
     set.left_out.iter().map(|left| left.reason).collect()
 }
 
@@ -350,17 +350,19 @@ async fn a_set_is_not_approved_blindly_by_its_author_or_with_wrong_numbers() {
     let node = TestNode::new().await;
     let id = waiting_tablings(&node, &drafts(&node, &NAMES[..2]).await).await;
     let refused = async |who: SpiffeId, decided| node.approvals.decide(&who, &id, decided).await.unwrap_err().reason();
-    assert_eq!(refused(approver(), Decided::Yes(None)).await, Reason::ApprovalIsASet);
+    assert_eq!(refused(approver(), ApproverDecision::Yes(None)).await, Reason::ApprovalIsASet);
     assert_eq!(
-        refused(person("approver", operator().name()), Decided::YesToSet(striking(&[]))).await,
+        refused(person("approver", operator().name()), ApproverDecision::YesToSet(striking(&[]))).await,
         Reason::SamePerson
     );
     for numbers in [&[0][..], &[3], &[1, 2]] {
-        assert_eq!(refused(approver(), Decided::YesToSet(striking(numbers))).await, Reason::FieldInvalid);
+        assert_eq!(refused(approver(), ApproverDecision::YesToSet(striking(numbers))).await, Reason::FieldInvalid);
     }
     let key = comity_core::values::canonical::Hex32([0; 32]);
-    let stale =
-        node.approvals.decide_as_seen((&approver(), key), &id, Decided::YesToSet(striking(&[])), Some("other")).await;
+    let stale = node
+        .approvals
+        .decide_as_seen((&approver(), key), &id, ApproverDecision::YesToSet(striking(&[])), Some("other"))
+        .await;
     assert_eq!(stale.unwrap_err().reason(), Reason::ApprovalChanged);
     assert_eq!(node.approvals.item_states(&id).await.unwrap(), BTreeMap::new());
 }

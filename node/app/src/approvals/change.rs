@@ -15,12 +15,12 @@ use comity_store::sharing::policies::PolicyVersion;
 use serde_json::{Value, json};
 
 use crate::approvals::Approvals;
-use crate::approvals::shown::Shown;
+use crate::approvals::shown::ShownAction;
 use crate::error::{AppError, InternalError};
 
 impl Approvals {
     /// The old and the new text, if the action replaces something.
-    pub(super) async fn change(&self, person: &SpiffeId, shown: Shown<'_>) -> Result<Option<Change>, AppError> {
+    pub(super) async fn change(&self, person: &SpiffeId, shown: ShownAction<'_>) -> Result<Option<Change>, AppError> {
         let (before, after) = match shown.action {
             Action::Command(CommandAction::Table { proposal, .. }) => {
                 let Some(part) = self.tabled_text(person, shown, *proposal).await? else { return Ok(None) };
@@ -86,7 +86,7 @@ impl Approvals {
     async fn tabled_text(
         &self,
         person: &SpiffeId,
-        shown: Shown<'_>,
+        shown: ShownAction<'_>,
         id: RecordId,
     ) -> Result<Option<PublicPart>, AppError> {
         if let Some(draft) = shown.draft {
@@ -118,7 +118,7 @@ impl Approvals {
     }
 
     /// What a ballot would change.
-    async fn change_by(&self, shown: Shown<'_>, ballot: BallotId) -> Result<Option<Change>, AppError> {
+    async fn change_by(&self, shown: ShownAction<'_>, ballot: BallotId) -> Result<Option<Change>, AppError> {
         let found =
             self.agreed_list.consensus().read(|list| list.ballot(&ballot).map(|b| (b.motion.clone(), b.public_part)));
         match found {
@@ -135,7 +135,7 @@ impl Approvals {
         }
     }
 
-    async fn text_of_entry(&self, shown: Shown<'_>) -> Result<Option<Value>, AppError> {
+    async fn text_of_entry(&self, shown: ShownAction<'_>) -> Result<Option<Value>, AppError> {
         let digest = self.agreed_list.consensus().read(|list| shown.entry_text(list));
         let Some(digest) = digest else { return Ok(None) };
         let text = self.agreed_list.public_bytes(digest).await?;
@@ -145,7 +145,7 @@ impl Approvals {
     /// The policy that `text` replaces for a party, or the table of people for this member itself.
     async fn replaced_policy(
         &self,
-        shown: Shown<'_>,
+        shown: ShownAction<'_>,
         party: MemberId,
         text: &str,
         replaces: Option<u64>,

@@ -63,7 +63,7 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::Decided;
+    use crate::ApproverDecision;
     use crate::approvals::marking_tests::{ask, node};
     use crate::test_node::{TestNode, approver, operator, person};
 
@@ -106,8 +106,12 @@ mod tests {
             assert!(seen.ensure_no_conditions().is_err());
             let etag = node.approvals.approval_etag(&approver, &seen).await.unwrap();
             node.records.notes.change_conditions(&operator(), record, change).await.unwrap();
-            let decided =
-                node.approvals.decide_as_seen((&approver, Hex32([0; 32])), &id, Decided::Yes(None), Some(&etag));
+            let decided = node.approvals.decide_as_seen(
+                (&approver, Hex32([0; 32])),
+                &id,
+                ApproverDecision::Yes(None),
+                Some(&etag),
+            );
             assert_eq!(decided.await.unwrap_err().reason(), Reason::ApprovalChanged);
             let cautions = node.approvals.approval(&approver, &id).await.unwrap().warnings.cautions;
             assert_eq!(Vec::from_iter(cautions.iter().map(CautionCode::code)), expected);
@@ -127,7 +131,7 @@ mod tests {
         let cautions = node.approvals.approval(&low, &id).await.unwrap().warnings.cautions;
         assert_eq!(cautions, [CautionCode::ConditionHidden { record, is_removed: false }]);
         assert_eq!(
-            node.approvals.decide(&low, &id, Decided::Yes(None)).await.unwrap_err().reason(),
+            node.approvals.decide(&low, &id, ApproverDecision::Yes(None)).await.unwrap_err().reason(),
             Reason::ConditionsUnseen
         );
         node.records
@@ -135,6 +139,6 @@ mod tests {
             .change_conditions(&person("operator", "low"), record, Remove(1, "Why?".into()))
             .await
             .unwrap_err();
-        node.approvals.decide(&approver(), &id, Decided::Yes(None)).await.unwrap();
+        node.approvals.decide(&approver(), &id, ApproverDecision::Yes(None)).await.unwrap();
     }
 }

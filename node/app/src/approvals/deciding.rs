@@ -9,8 +9,8 @@ use comity_core::values::canonical::Hex32;
 use comity_core::{FieldProblem, SpiffeId, Violations};
 use comity_store::approvals::{ApprovalError, ApprovalState};
 
-use crate::approvals::attempt::{Ending, ending_after};
-use crate::approvals::view::{ApprovalView, BatchDecision, Decided, Depth};
+use crate::approvals::attempt::{AttemptResult, ending_after};
+use crate::approvals::view::{ApprovalView, ApproverDecision, BatchDecision, Depth};
 use crate::approvals::{Approvals, is_a_set};
 use crate::boxed::boxed;
 use crate::error::AppError;
@@ -22,7 +22,12 @@ const REASON_MAX_CHARS: usize = 1_000;
 impl Approvals {
     /// [`Self::decide_as_seen`] for tests in which neither the key nor the details matter.
     #[cfg(test)]
-    pub(crate) async fn decide(&self, who: &SpiffeId, id: &str, decided: Decided) -> Result<ApprovalView, AppError> {
+    pub(crate) async fn decide(
+        &self,
+        who: &SpiffeId,
+        id: &str,
+        decided: ApproverDecision,
+    ) -> Result<ApprovalView, AppError> {
         self.decide_as_seen((who, Hex32([0; 32])), id, decided, None).await
     }
 
@@ -38,19 +43,19 @@ impl Approvals {
         &self,
         (approver, key): (&SpiffeId, Hex32),
         id: &str,
-        decided: Decided,
+        decided: ApproverDecision,
         seen: Option<&str>,
     ) -> Result<ApprovalView, AppError> {
         let (signature, of_set) = match decided {
-            Decided::No(reason) if reason.chars().count() > REASON_MAX_CHARS => {
+            ApproverDecision::No(reason) if reason.chars().count() > REASON_MAX_CHARS => {
                 return Err(Violations::one("reason", FieldProblem::TooLong { max: REASON_MAX_CHARS }).into());
             }
-            Decided::No(reason) => {
+            ApproverDecision::No(reason) => {
                 let waiting = self.approval(approver, id).await?;
                 return self.refuse(approver, &waiting, Outcome::Refused { reason }).await;
             }
-            Decided::Yes(signature) => (signature, None),
-            Decided::YesToSet(decision) => (None, Some(decision)),
+            ApproverDecision::Yes(signature) => (signature, None),
+            ApproverDecision::YesToSet(decision) => (None, Some(decision)),
         };
         let waiting = self.to_decide(approver, id).await?;
         // INVARIANT: the author cannot approve. This is checked before a signature is stored.
@@ -103,7 +108,7 @@ impl Approvals {
         let (attempt, claimed) = self.claim(id, approver, BTreeSet::new()).await?;
         match self.carry_out(&waiting, approver, people).await {
             Ok(outcome) => {
-                let done = attempt.end(Ending::Over(outcome)).await.map_err(AppError::unsettled)?;
+                let done = attempt.end(AttemptResult::Over(outcome)).await.map_err(AppError::unsettled)?;
                 self.view_after_change(approver, done, Depth::List).await.map_err(AppError::unsettled)
             }
             Err(error) => {

@@ -11,7 +11,7 @@ use comity_core::{FieldProblem, MemberId, RecordId, Role, SpiffeId, Violations, 
 use comity_store::approvals::ApprovalState;
 
 use crate::approvals::Approvals;
-use crate::approvals::shown::Shown;
+use crate::approvals::shown::ShownAction;
 use crate::approvals::view::ApprovalView;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
@@ -55,7 +55,7 @@ impl Approvals {
         view: &ApprovalView,
         page: usize,
     ) -> Result<ApprovalDetails, AppError> {
-        let (shown, pages) = (Shown::of(view), pages(&view.action));
+        let (shown, pages) = (ShownAction::of(view), pages(&view.action));
         let index = if view.set.is_some() { 0 } else { page.saturating_sub(1) };
         let no_page = || FieldProblem::invalid(format!("the approval has {}", counted(pages.len(), "page")));
         let records = pages.get(index).ok_or_else(|| Violations::one("page", no_page()))?;
@@ -86,7 +86,7 @@ impl Approvals {
     }
 
     /// What the access log says of the documents in some details.
-    pub(super) fn documents_in(&self, details: &Details, shown: Shown<'_>) -> Vec<AccessedResource> {
+    pub(super) fn documents_in(&self, details: &Details, shown: ShownAction<'_>) -> Vec<AccessedResource> {
         let member = self.members.member();
         let records = details.records.iter();
         let records =
@@ -113,7 +113,7 @@ impl Approvals {
     /// The etag of the first page, whose `changed_since` covers all pages.
     pub(super) async fn approval_etag(&self, person: &SpiffeId, view: &ApprovalView) -> Result<String, AppError> {
         let first = pages(&view.action).into_iter().next().unwrap_or_default();
-        let mut details = self.details(person, Shown::of(view), &first).await?;
+        let mut details = self.details(person, ShownAction::of(view), &first).await?;
         view.ineffective_reason.add_to_details(&mut details);
         Ok(view.etag(&details))
     }
@@ -122,7 +122,7 @@ impl Approvals {
     pub(super) async fn details(
         &self,
         person: &SpiffeId,
-        shown: Shown<'_>,
+        shown: ShownAction<'_>,
         records: &[RecordId],
     ) -> Result<Details, AppError> {
         let action = shown.action;

@@ -16,7 +16,7 @@ use comity_core::{RecordId, RecordKind, SpiffeId, VersionId};
 use serde_json::json;
 
 use super::link_tests::{adopt, table};
-use super::view::{BatchDecision, Decided};
+use super::view::{ApproverDecision, BatchDecision};
 use crate::ballots::undoing_tests::delist;
 use crate::test_node::{TestNode, approver, operator, person, policy_officer};
 use crate::{Enclosures, NewDossier, Origin};
@@ -82,7 +82,7 @@ async fn only_a_cleared_person_approves_and_only_the_requester_writes_what_was_a
     let people = br#"{"default":{"tier":"secret"},"people":{"junior":{"tier":"restricted"}}}"#;
     node.approve(node.policies.request_table_of_people(&policy_officer(), people, None).await.unwrap()).await;
     let id = ask(&node, &entry).await.unwrap();
-    let uncleared = node.approvals.decide(&person("approver", "junior"), &id, Decided::Yes(None)).await;
+    let uncleared = node.approvals.decide(&person("approver", "junior"), &id, ApproverDecision::Yes(None)).await;
     assert_eq!(uncleared.unwrap_err().reason(), Reason::NotFound);
     assert_eq!(write(&node, operator(), &id, |_| ()).await, Err(Reason::NotApproved));
     approve(&node, &id).await.unwrap();

@@ -10,7 +10,7 @@ use super::*;
 use crate::NewGrant;
 use crate::action::ApprovalRequest;
 use crate::approvals::batch_items::ItemQuery;
-use crate::approvals::view::{BatchDecision, Decided};
+use crate::approvals::view::{ApproverDecision, BatchDecision};
 use crate::ballots::batches::batch_requests::ProposalToTable;
 use crate::test_node::{TestNode, approver, operator, person, policy_officer, proposal};
 
@@ -31,7 +31,7 @@ pub(super) async fn node() -> TestNode {
     let people = json!({"desk-1": inside, "desk-2": inside, "low": {"tier": "restricted"}});
     let table = json!({"default": {"tier": "secret"}, "people": people}).to_string();
     let id = ask(&node, node.policies.request_table_of_people(&policy_officer(), table.as_bytes(), None).await).await;
-    node.approvals.decide(&person("approver", "desk-3"), &id, Decided::Yes(None)).await.unwrap();
+    node.approvals.decide(&person("approver", "desk-3"), &id, ApproverDecision::Yes(None)).await.unwrap();
     assert_eq!(see(&node, &id).await, [false; 3], "operators may not read the table of people");
     node
 }
@@ -72,7 +72,7 @@ async fn a_reader_is_cleared_for_the_markings_of_the_request_of_the_decision_and
         let ids = [single, request_batch(&node, &[record]).await];
         node.edit(record, &marked(marking(1))).await;
         for id in &ids {
-            node.approvals.decide(&approver(), id, Decided::No("he is our source".into())).await.unwrap();
+            node.approvals.decide(&approver(), id, ApproverDecision::No("he is our source".into())).await.unwrap();
         }
         node.edit(record, &marked(marking(2))).await;
         let is_open = secret_at == 3;
@@ -172,7 +172,7 @@ async fn an_onward_release_is_not_refused_under_a_marking_that_was_raised_since(
     let refusal = NewGrant { about, decision, to: None, purpose, until: None, intended_use: None };
     let id = ask(&node, node.onward.request_grant(&operator(), refusal).await).await;
     node.edit(record, &marked(TIGER)).await;
-    let refused = node.approvals.decide(&approver(), &id, Decided::Yes(None)).await;
+    let refused = node.approvals.decide(&approver(), &id, ApproverDecision::Yes(None)).await;
     assert_eq!(refused.unwrap_err().reason(), Reason::VersionChanged);
 }
 
@@ -195,7 +195,7 @@ async fn a_waiting_answer_does_not_overturn_one_that_was_given_since() {
         };
         let id = ask(&node, answer(waiting).await).await;
         node.approve(answer(given).await.unwrap()).await;
-        let refused = node.approvals.decide(&approver(), &id, Decided::Yes(None)).await;
+        let refused = node.approvals.decide(&approver(), &id, ApproverDecision::Yes(None)).await;
         assert_eq!(refused.unwrap_err().reason(), Reason::VersionChanged);
         if given == Granted {
             assert_eq!(answer(Refused).await.err().unwrap().reason(), Reason::AlreadyAnswered);

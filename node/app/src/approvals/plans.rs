@@ -13,7 +13,7 @@ use crate::approvals::{Approvals, is_a_set};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::onward::GrantRecord;
-use crate::plan::{ActionObstacle, PlanContext, Planned};
+use crate::plan::{ActionObstacle, PlanContext, PlanResult};
 use crate::records::sharing::plans::RecordPlan;
 use crate::rollback_check::restore::LossPlan;
 
@@ -89,7 +89,7 @@ impl Approvals {
         self.ensure_node_key_is_free(action).await
     }
 
-    async fn plan(&self, occasion: PlanContext<'_>, action: &Action) -> Planned<()> {
+    async fn plan(&self, occasion: PlanContext<'_>, action: &Action) -> PlanResult<()> {
         match action {
             Action::Command(action) => self.ballots.planner.plan(occasion, action).await.map(drop),
             Action::Record(action) => self.plan_on_records(occasion, action).await.map(drop),
@@ -103,7 +103,7 @@ impl Approvals {
         }
     }
 
-    async fn plan_on_records(&self, occasion: PlanContext<'_>, action: &RecordAction) -> Planned<RecordPlan> {
+    async fn plan_on_records(&self, occasion: PlanContext<'_>, action: &RecordAction) -> PlanResult<RecordPlan> {
         match action {
             RecordAction::Share { records, parties, until } => {
                 let plan = self.records.sharing.plan_share(occasion, records, parties, *until).await?;

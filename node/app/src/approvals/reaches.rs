@@ -9,9 +9,9 @@ use comity_core::{RecordId, SpiffeId};
 use comity_store::approvals::Approval;
 
 use crate::approvals::Approvals;
-use crate::approvals::shown::Shown;
+use crate::approvals::shown::ShownAction;
 use crate::error::{AppError, InternalError};
-use crate::policies::releases::{Inactive, Proposed};
+use crate::policies::releases::{Inactive, ProposedChange};
 use crate::records::waiting_document::waiting_document;
 
 impl Approvals {
@@ -19,7 +19,7 @@ impl Approvals {
     pub(super) async fn reaches(
         &self,
         reader: &SpiffeId,
-        shown: Shown<'_>,
+        shown: ShownAction<'_>,
         page: &[RecordId],
         inactive: Inactive,
     ) -> Result<Vec<ReleasePreview>, AppError> {
@@ -28,7 +28,7 @@ impl Approvals {
         let proposed = proposed_by(&transfer, waiting.as_ref());
         let mut records = transfer.sent();
         // Only shares and replies have several records, which are shown in pages.
-        if matches!(proposed, Proposed::Share(Share { granted: false, .. })) {
+        if matches!(proposed, ProposedChange::Share(Share { granted: false, .. })) {
             records.retain(|record| page.contains(record));
         }
         self.policies.reached(reader, transfer.receivers(), &records, proposed, inactive).await
@@ -57,11 +57,11 @@ pub(super) fn transfer_to_parties(action: &Action) -> Option<Transfer> {
 }
 
 /// What the policies are asked about. `waiting` is the text of a correction.
-fn proposed_by<'a>(transfer: &Transfer, waiting: Option<&'a Document>) -> Proposed<'a> {
+fn proposed_by<'a>(transfer: &Transfer, waiting: Option<&'a Document>) -> ProposedChange<'a> {
     if transfer.has_role(TransferRole::Corrected) || transfer.has_role(TransferRole::HandedOver) {
-        Proposed::Revision(waiting)
+        ProposedChange::Revision(waiting)
     } else {
-        Proposed::Share(Share { until: transfer.terms.until, granted: transfer.terms.purpose.is_some() })
+        ProposedChange::Share(Share { until: transfer.terms.until, granted: transfer.terms.purpose.is_some() })
     }
 }
 

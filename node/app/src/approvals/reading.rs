@@ -9,8 +9,8 @@ use comity_store::approvals::{Approval, ApprovalState};
 use crate::approvals::deadline::ballot_due;
 use crate::approvals::keys::RequestKey;
 use crate::approvals::reaches::transfer_to_parties;
-use crate::approvals::shown::Shown;
-use crate::approvals::view::{ApprovalView, ApprovalWarnings, Depth, Undecided};
+use crate::approvals::shown::ShownAction;
+use crate::approvals::view::{ApprovalView, ApprovalWarnings, Depth, UndecidedApproval};
 use crate::approvals::{Approvals, ROWS_PER_PAGE};
 use crate::ballots::cautions::entry_cautions::GapsOfEntries;
 use crate::ballots::proposals::proposal_of;
@@ -51,7 +51,7 @@ impl Approvals {
         approval.summary = without_name.unwrap_or(approval.summary);
         let whole = depth != Depth::List;
         let signing = self.signing(&approval, &action, whole).await?;
-        let act = self.act(Shown::new(&approval, &action, &basis)).await?;
+        let act = self.act(ShownAction::new(&approval, &action, &basis)).await?;
         let obstacle = if whole { self.obstacle(person, &approval, &action).await? } else { None };
         let lapse = match depth {
             Depth::Whole => self.lapse_by(&approval, &action, obstacle.as_ref()).await?,
@@ -180,7 +180,7 @@ impl Approvals {
                     continue;
                 };
                 let lapse = self.lapse(person, &approval, &action).await?;
-                let view = self.view_in_list(person, Undecided { approval, action, basis, lapse }).await?;
+                let view = self.view_in_list(person, UndecidedApproval { approval, action, basis, lapse }).await?;
                 items += view.set.as_ref().map_or(0, |set| set.counts.items);
                 views.push(view);
                 if views.len() >= size || items >= PAGE_MAX_ITEMS {
@@ -201,7 +201,11 @@ impl Approvals {
     }
 
     /// The approvals that a person may see, and that run or have not expired.
-    pub(crate) async fn undecided(&self, person: &SpiffeId, now: Timestamp) -> Result<Vec<Undecided>, AppError> {
+    pub(crate) async fn undecided(
+        &self,
+        person: &SpiffeId,
+        now: Timestamp,
+    ) -> Result<Vec<UndecidedApproval>, AppError> {
         let (mut below, mut undecided) = (None, Vec::new());
         loop {
             let found = self.store.approvals().undecided(now, below, ROWS_PER_PAGE).await;
@@ -212,7 +216,7 @@ impl Approvals {
                 let action = self.records.visibility.action_for(person, &approval).await?;
                 if let Some(basis) = self.records.visibility.visible_basis(person, &approval, &action).await? {
                     let lapse = self.lapse(person, &approval, &action).await?;
-                    undecided.push(Undecided { approval, action, basis, lapse });
+                    undecided.push(UndecidedApproval { approval, action, basis, lapse });
                 }
             }
             if below.is_none() {
@@ -232,8 +236,12 @@ impl Approvals {
     }
 
     /// One of [`Self::undecided`], as a list shows it.
-    pub(crate) async fn view_in_list(&self, person: &SpiffeId, undecided: Undecided) -> Result<ApprovalView, AppError> {
-        let Undecided { approval, action, basis, lapse } = undecided;
+    pub(crate) async fn view_in_list(
+        &self,
+        person: &SpiffeId,
+        undecided: UndecidedApproval,
+    ) -> Result<ApprovalView, AppError> {
+        let UndecidedApproval { approval, action, basis, lapse } = undecided;
         Ok(ApprovalView { lapse, ..self.view(person, approval, action, basis, Depth::List).await? })
     }
 

@@ -9,10 +9,10 @@ use comity_store::approvals::request_id::{RequestId, RequestKind};
 use crate::action::{ApprovalRequest, Author};
 use crate::approvals::Approvals;
 use crate::approvals::view::ApprovalView;
-use crate::ballots::batches::batch_requests::AskedSet;
+use crate::ballots::batches::batch_requests::BatchRequest;
 use crate::boxed::boxed;
 use crate::error::AppError;
-use crate::repeated::{Created, create_once};
+use crate::repeated::{CreatedResource, create_once};
 
 impl Approvals {
     /// Creates an approval, or returns the one that the same request created before. A request without an id always
@@ -26,8 +26,8 @@ impl Approvals {
     {
         let create = |request| async move { self.ask_as(author, ask.await?, request).await };
         match create_once::<_, ApprovalId, _>(&self.store, author, RequestKind::Approval, request, create).await? {
-            Created::Now(view) => Ok(view),
-            Created::Before(id) => self.approval(author, id.as_str()).await,
+            CreatedResource::Now(view) => Ok(view),
+            CreatedResource::Before(id) => self.approval(author, id.as_str()).await,
         }
     }
 
@@ -40,14 +40,14 @@ impl Approvals {
         &self,
         author: &Author,
         request: Option<RequestId>,
-        mut set: AskedSet,
+        mut set: BatchRequest,
     ) -> Result<(Option<ApprovalView>, Vec<LeftOut>), AppError> {
         let created = create_once::<_, ApprovalId, _>(&self.store, author, RequestKind::Approval, request, |request| {
             self.request_batch_as(author, &mut set, request)
         });
         match created.await? {
-            Created::Now(view) => Ok((view, set.left_out)),
-            Created::Before(id) => {
+            CreatedResource::Now(view) => Ok((view, set.left_out)),
+            CreatedResource::Before(id) => {
                 let view = self.approval(author, id.as_str()).await?;
                 // Items that were carried out since the first request would be left out now.
                 let items: BTreeSet<String> = view.action.commands().iter().map(|item| item.about().resource).collect();

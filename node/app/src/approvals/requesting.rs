@@ -12,7 +12,7 @@ use crate::action::{ApprovalRequest, Author};
 use crate::approvals::keys::RequestKey;
 use crate::approvals::view::{ApprovalView, Depth};
 use crate::approvals::{Approvals, ROWS_PER_PAGE, read_action};
-use crate::ballots::batches::batch_requests::AskedSet;
+use crate::ballots::batches::batch_requests::BatchRequest;
 use crate::ballots::planning::batch_items::Next;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
@@ -63,7 +63,7 @@ impl Approvals {
     pub(super) async fn request_batch_as(
         &self,
         author: &Author,
-        set: &mut AskedSet,
+        set: &mut BatchRequest,
         request: Option<RequestId>,
     ) -> Result<Option<ApprovalView>, AppError> {
         let refusals = self.ballots.reader.refusals_of_names(set.commands()).await?;

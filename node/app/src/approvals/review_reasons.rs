@@ -26,7 +26,7 @@ use crate::recalls::erasure::{ensure_has_reason, ensure_not_named};
 use crate::records::Position;
 use crate::records::notes::stored::Note;
 use crate::records::view::RecordView;
-use crate::review_note::{Examined, ReviewReasons};
+use crate::review_note::{ExaminedMaterial, ReviewReasons};
 
 const TEXT_MAX_CHARS: usize = 20_000;
 
@@ -109,7 +109,7 @@ impl Approvals {
         &self,
         author: &SpiffeId,
         entries: Vec<EntryId>,
-    ) -> Result<(BTreeMap<EntryId, Examined>, Marking), AppError> {
+    ) -> Result<(BTreeMap<EntryId, ExaminedMaterial>, Marking), AppError> {
         let mut evidence = Vec::new();
         for place in [Position::OWN, Position::RECEIVED] {
             let is_in_use = |record: &RecordView| !record.is_taken_back();
@@ -132,7 +132,7 @@ impl Approvals {
                 marking = marking.combine(&Marking { tier, ..record.marking().clone() });
             }
             let text = self.present_text(&entry).ok_or(AppError::NotFound("entry"))?;
-            examined.insert(entry, Examined { text, evidence: ids });
+            examined.insert(entry, ExaminedMaterial { text, evidence: ids });
         }
         Ok((examined, marking))
     }

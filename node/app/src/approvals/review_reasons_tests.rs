@@ -5,7 +5,7 @@ use serde_json::json;
 
 use super::*;
 use crate::approvals::link_tests::table;
-use crate::approvals::view::{BatchDecision, Decided};
+use crate::approvals::view::{ApproverDecision, BatchDecision};
 use crate::test_node::{TestNode, approver, operator, person, policy_officer, proposal};
 
 const REASONS: &str = "The witness Quenzal Orrim has confirmed it.";
@@ -60,7 +60,7 @@ async fn reasons_are_marked_at_least_like_the_evidence_and_hidden_from_those_not
     assert_eq!(read.reasons.entries[&entry].evidence, [open, secret].into());
     assert_eq!(found_by_search(&node, &operator()).await, [(Place::Approval, id.clone())]);
     assert!(node.approvals.reasons_of_entry(&operator(), &entry).await.unwrap().is_empty(), "it is not approved yet");
-    node.approvals.decide(&approver(), &id, Decided::Yes(None)).await.unwrap();
+    node.approvals.decide(&approver(), &id, ApproverDecision::Yes(None)).await.unwrap();
     assert_eq!(node.approvals.reasons_of_entry(&operator(), &entry).await.unwrap().len(), 1);
 
     assert!(node.approvals.reasons_of_review(&low, &id).await.unwrap().is_none());
@@ -80,7 +80,7 @@ async fn reasons_are_marked_at_least_like_the_evidence_and_hidden_from_those_not
     let erasure = node.approvals.request_erasure_of_reasons(&operator(), &id, "Wrong.".into()).await.unwrap();
     let erasure = node.approvals.ask(erasure).await.unwrap().approval.id;
     assert!(matches!(node.approvals.approval(&low, &erasure).await, Err(AppError::NotFound(_))));
-    node.approvals.decide(&approver(), &erasure, Decided::Yes(None)).await.unwrap();
+    node.approvals.decide(&approver(), &erasure, ApproverDecision::Yes(None)).await.unwrap();
     assert_eq!(found_by_search(&node, &operator()).await, [(Place::Approval, own)]);
     assert!(node.approvals.reasons_of_entry(&operator(), &entry).await.unwrap().is_empty());
 }

@@ -9,7 +9,7 @@ use comity_core::audit::access::{APPROVAL_SETTLED, APPROVER_PREFIX, AccessRecord
 use comity_store::approvals::{Approval, ApprovalState};
 use tokio_util::sync::CancellationToken;
 
-use crate::approvals::view::Undecided;
+use crate::approvals::view::UndecidedApproval;
 use crate::approvals::{Approvals, read_action};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
@@ -99,7 +99,7 @@ impl Approvals {
     pub(crate) async fn late_requests(
         &self,
         person: &SpiffeId,
-    ) -> Result<Vec<(Undecided, Vec<CommandAction>)>, AppError> {
+    ) -> Result<Vec<(UndecidedApproval, Vec<CommandAction>)>, AppError> {
         let mut found = Vec::new();
         let unsettled = self.store.approvals().unsettled().await.map_err(InternalError::Store)?;
         for approval in unsettled.into_iter().filter(|it| it.late_effect == Some(LateEffect::Happened)) {
@@ -113,7 +113,7 @@ impl Approvals {
                 }
                 _ => action.commands().to_vec(),
             };
-            found.push((Undecided { approval, action, basis, lapse: None }, commands));
+            found.push((UndecidedApproval { approval, action, basis, lapse: None }, commands));
         }
         Ok(found)
     }

@@ -14,7 +14,7 @@ use crate::records::visibility::approval_basis::Basis;
 
 /// An action, or an item of a set, at the moment for which it is shown.
 #[derive(Clone, Copy)]
-pub(super) struct Shown<'a> {
+pub(super) struct ShownAction<'a> {
     pub(super) approval: &'a Approval,
     pub(super) action: &'a Action,
     /// The action of the approval: the same one, or the set.
@@ -26,7 +26,7 @@ pub(super) struct Shown<'a> {
     pub(super) draft: Option<&'a Proposal>,
 }
 
-impl<'a> Shown<'a> {
+impl<'a> ShownAction<'a> {
     pub(super) fn new(approval: &'a Approval, action: &'a Action, basis: &'a Basis) -> Self {
         Self { approval, action, whole: action, basis, closed: basis.closed, draft: None }
     }
@@ -89,7 +89,7 @@ impl<'a> Shown<'a> {
 impl Approvals {
     /// Notes the text of the entry before a decision. A set names its texts itself.
     pub(super) async fn keep_entry_text(&self, view: &ApprovalView) -> Result<(), AppError> {
-        let Some(text) = self.agreed_list.consensus().read(|list| Shown::of(view).entry_text(list)) else {
+        let Some(text) = self.agreed_list.consensus().read(|list| ShownAction::of(view).entry_text(list)) else {
             return Ok(());
         };
         Ok(self.store.approvals().set_entry_text(&view.approval.id, text).await.map_err(InternalError::Store)?)

@@ -21,7 +21,7 @@ use comity_core::values::code::Code as _;
 use comity_store::approvals::ApprovalState;
 
 use super::*;
-use crate::approvals::view::Decided;
+use crate::approvals::view::ApproverDecision;
 use crate::test_node::{TestNode, approver, operator, person};
 
 /// Asks that a new draft be shared with DE. Returns the record and the id of the approval.
@@ -37,11 +37,11 @@ async fn nobody_approves_their_own_request_even_in_another_role() {
     let node = TestNode::new().await;
     let (record, id) = waiting_share(&node).await;
     let author = person("approver", operator().name());
-    let refused = node.approvals.decide(&author, &id, Decided::Yes(None)).await;
+    let refused = node.approvals.decide(&author, &id, ApproverDecision::Yes(None)).await;
     assert!(matches!(refused, Err(AppError::Forbidden { reason: Reason::SamePerson, .. })), "{refused:?}");
     assert!(node.stored(record).await.shares.is_empty());
 
-    let done = node.approvals.decide(&approver(), &id, Decided::Yes(None)).await.unwrap();
+    let done = node.approvals.decide(&approver(), &id, ApproverDecision::Yes(None)).await.unwrap();
     assert_eq!(done.approval.state, ApprovalState::Done);
     let outcome = Outcome::from_raw(&done.approval.outcome.unwrap().code.unwrap());
     assert!(
@@ -55,8 +55,8 @@ async fn nobody_approves_their_own_request_even_in_another_role() {
 async fn a_refused_request_cannot_be_approved_later() {
     let node = TestNode::new().await;
     let (record, id) = waiting_share(&node).await;
-    node.approvals.decide(&approver(), &id, Decided::No("too early".to_owned())).await.unwrap();
-    let late = node.approvals.decide(&person("approver", "desk-3"), &id, Decided::Yes(None)).await;
+    node.approvals.decide(&approver(), &id, ApproverDecision::No("too early".to_owned())).await.unwrap();
+    let late = node.approvals.decide(&person("approver", "desk-3"), &id, ApproverDecision::Yes(None)).await;
     assert!(matches!(late, Err(AppError::Conflict { reason: Reason::ApprovalDecided, .. })), "{late:?}");
     assert!(node.stored(record).await.shares.is_empty());
 }

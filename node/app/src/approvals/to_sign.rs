@@ -5,9 +5,9 @@ use comity_core::messages::reason::Reason;
 use comity_store::approvals::{Approval, ApprovalState};
 
 use crate::approvals::Approvals;
-use crate::approvals::view::{Signing, ToSign};
-use crate::ballots::Tabled;
-use crate::ballots::submission::commands::Prepared;
+use crate::approvals::view::{SigningStatus, ToSign};
+use crate::ballots::TabledBytes;
+use crate::ballots::submission::commands::UnsignedCommand;
 use crate::error::{AppError, InternalError};
 
 /// How many different people must sign a deciding command.
@@ -20,13 +20,13 @@ impl Approvals {
         approval: &Approval,
         action: &Action,
         whole: bool,
-    ) -> Result<Option<Signing>, AppError> {
+    ) -> Result<Option<SigningStatus>, AppError> {
         if action.commands().is_empty() || !self.ballots.submitter.needs_personal_signatures() {
             return Ok(None);
         }
         let Action::Command(command) = action else {
             let signed_by = self.store.approvals().item_signers(&approval.id).await.map_err(InternalError::Store)?;
-            return Ok(Some(Signing { command: None, needed: SIGNATURES_NEEDED, signed_by }));
+            return Ok(Some(SigningStatus { command: None, needed: SIGNATURES_NEEDED, signed_by }));
         };
         let kept = self.store.approvals().signatures(&approval.id).await.map_err(InternalError::Store)?;
         let command = if whole && approval.state == ApprovalState::Pending {
@@ -40,18 +40,18 @@ impl Approvals {
             None
         };
         let signed_by = kept.into_iter().map(|signature| signature.person).collect();
-        Ok(Some(Signing { command, needed: SIGNATURES_NEEDED, signed_by }))
+        Ok(Some(SigningStatus { command, needed: SIGNATURES_NEEDED, signed_by }))
     }
 
-    pub(super) async fn to_sign(&self, prepared: Prepared) -> Result<ToSign, AppError> {
-        let Prepared { command, text, .. } = prepared;
+    pub(super) async fn to_sign(&self, prepared: UnsignedCommand) -> Result<ToSign, AppError> {
+        let UnsignedCommand { command, text, .. } = prepared;
         let payload = command.to_payload();
         let tabled = match command.ballot() {
             Some(id) => match self.agreed_list.consensus().read(|list| list.ballot(&id).cloned()) {
                 Some(ballot) => Some(self.ballots.reader.tabled(&ballot).await?),
                 None => None,
             },
-            None => text.map(|text| Tabled { payload: payload.clone(), text: Some(text) }),
+            None => text.map(|text| TabledBytes { payload: payload.clone(), text: Some(text) }),
         };
         Ok(ToSign { payload_type: command.payload_type().to_owned(), payload, tabled })
     }

@@ -15,7 +15,7 @@ use comity_core::{Marking, MemberId, Timestamp};
 use comity_store::approvals::Approval;
 
 use crate::approvals::ineffective::IneffectiveReason;
-use crate::ballots::Tabled;
+use crate::ballots::TabledBytes;
 use crate::records::visibility::approval_basis::Basis;
 
 /// A pending or decided approval, with its action.
@@ -26,7 +26,7 @@ pub struct ApprovalView {
     /// The action in separate fields, with names looked up.
     pub act: Act,
     /// The command to sign and its signers, if this member requires personal signatures.
-    pub signing: Option<Signing>,
+    pub signing: Option<SigningStatus>,
     /// Empty in lists, and after the decision.
     pub warnings: ApprovalWarnings,
     pub set: Option<BatchView>,
@@ -112,7 +112,7 @@ pub(super) enum Depth {
 
 /// An approval that runs or waits, before any name is looked up for it.
 #[derive(Debug, Clone)]
-pub(crate) struct Undecided {
+pub(crate) struct UndecidedApproval {
     pub(crate) approval: Approval,
     pub(crate) action: Action,
     pub(crate) basis: Basis,
@@ -159,7 +159,7 @@ pub struct ApprovalWarnings {
 
 /// How an approver decided.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Decided {
+pub enum ApproverDecision {
     /// Approved, with the approver's signature if this member requires it.
     Yes(Option<EnvelopeSignature>),
     /// Approved with a client that shows the items of a set.
@@ -175,12 +175,12 @@ pub struct ToSign {
     pub payload_type: String,
     pub payload: Vec<u8>,
     /// What it tables, or what the ballot that it acts on decides.
-    pub tabled: Option<Tabled>,
+    pub tabled: Option<TabledBytes>,
 }
 
 /// The command that people must sign, and who has signed it.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Signing {
+pub struct SigningStatus {
     /// `None` in lists, after the decision, and if the proposal to table has changed.
     pub command: Option<ToSign>,
     /// How many different people must sign.

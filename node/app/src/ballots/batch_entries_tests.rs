@@ -13,7 +13,7 @@ use serde_json::json;
 use crate::approvals::batch_items::{ItemQuery, ItemView};
 use crate::approvals::link_tests::{adopt, table};
 use crate::approvals::view::BatchDecision;
-use crate::ballots::batches::batch_requests::AskedSet;
+use crate::ballots::batches::batch_requests::BatchRequest;
 use crate::records::drafting::draft_writes::{DraftTarget, DraftWrite, DraftWritten};
 use crate::test_node::{TestNode, approver, operator, proposal};
 
@@ -44,7 +44,7 @@ async fn delist(node: &TestNode, entry: &EntryId) {
     adopt(node, node.ballots.requests.request_motion(&operator(), &motion, "He died.".into()).await.unwrap()).await;
 }
 
-async fn store(node: &TestNode, set: AskedSet) -> String {
+async fn store(node: &TestNode, set: BatchRequest) -> String {
     node.approvals.ask(set.asked.unwrap()).await.unwrap().approval.id
 }
 
@@ -52,7 +52,7 @@ async fn items(node: &TestNode, id: &str) -> Vec<ItemView> {
     node.approvals.approval_items(&approver(), id, &ItemQuery { size: 10, ..ItemQuery::default() }).await.unwrap().0
 }
 
-fn reasons(set: &AskedSet) -> Vec<Reason> {
+fn reasons(set: &BatchRequest) -> Vec<Reason> {
     set.left_out.iter().map(|left| left.reason).collect()
 }
 

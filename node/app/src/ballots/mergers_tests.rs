@@ -4,7 +4,7 @@ use comity_core::messages::reason::Reason;
 use comity_core::{RecordId, RecordKind};
 use serde_json::{Value, json};
 
-use crate::Decided;
+use crate::ApproverDecision;
 use crate::action::ApprovalRequest;
 use crate::approvals::link_tests::{merge, table};
 use crate::ballots::batches::batch_requests::ProposalToTable;
@@ -70,7 +70,7 @@ async fn the_last_of_the_ballots_that_would_clear_a_name_together_is_refused_in_
         let shown = view.warnings.cautions;
         let Some(CautionCode::CannotBeDone { message, .. }) = shown.first() else { panic!("{shown:?}") };
         assert!(message.contains("merged entry: Tarek Olm."), "{message}");
-        let refusal = node.approvals.decide(&approver(), &waiting, Decided::Yes(None)).await.unwrap_err();
+        let refusal = node.approvals.decide(&approver(), &waiting, ApproverDecision::Yes(None)).await.unwrap_err();
         assert_eq!(refusal.reason(), Reason::OtherBallotOpen);
     }
 }

@@ -2,7 +2,7 @@ use comity_core::RecordKind;
 use comity_core::list::{Choice, Refusal};
 use comity_core::messages::reason::Reason;
 
-use crate::approvals::view::Decided;
+use crate::approvals::view::ApproverDecision;
 use crate::error::AppError;
 use crate::test_node::{TestNode, approver, operator, proposal};
 
@@ -35,7 +35,7 @@ async fn a_proposal_that_was_edited_after_the_request_is_not_tabled() {
         .update_record(&author, draft.id, draft.version, proposal("Edited").as_bytes(), crate::IfShared::EndShares)
         .await
         .unwrap();
-    let refused = node.approvals.decide(&approver(), &approval, Decided::Yes(None)).await;
+    let refused = node.approvals.decide(&approver(), &approval, ApproverDecision::Yes(None)).await;
     assert!(matches!(refused, Err(AppError::Conflict { reason: Reason::VersionChanged, .. })), "{refused:?}");
     assert!(node.ballots.reader.ballots(false, None, 10).await.unwrap().is_empty());
 }

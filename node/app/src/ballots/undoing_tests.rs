@@ -11,11 +11,11 @@ use serde_json::{Value, json};
 
 use crate::action::ApprovalRequest;
 use crate::approvals::link_tests::{adopt, table};
-use crate::approvals::view::Decided;
+use crate::approvals::view::ApproverDecision;
 use crate::ballots::batches::batch_requests::ProposalToTable;
 use crate::error::AppError;
 use crate::official_lists::ImportOptions;
-use crate::official_lists::gap_drafts::Drafting;
+use crate::official_lists::gap_drafts::GapDraftOptions;
 use crate::official_lists::gaps::GapFilter;
 use crate::test_node::{TestNode, approver, operator, person, policy_officer, proposal};
 
@@ -116,7 +116,7 @@ async fn a_delisted_subject_is_drafted_only_by_its_gap_and_flagged_to_approver_a
     let gap = gaps(&node, &author).await.remove(0);
     assert_eq!((gap.kind, gap.entry.as_ref()), (GapKind::DelistedBefore, Some(&entry)));
 
-    let drafting = Drafting::Singly(Marking::originator_only(Tier::Restricted));
+    let drafting = GapDraftOptions::Singly(Marking::originator_only(Tier::Restricted));
     let by_kind = GapFilter { kinds: [gap.kind].into(), ..GapFilter::default() };
     for filter in [GapFilter::default(), by_kind] {
         assert!(
@@ -144,7 +144,7 @@ async fn a_delisted_subject_is_drafted_only_by_its_gap_and_flagged_to_approver_a
     let (approval, cautions) =
         request(&node, node.ballots.requests.request_tabling(&author, again, None, None).await).await;
     assert_eq!(cautions, flagged);
-    node.approvals.decide(&approver(), &approval, Decided::Yes(None)).await.unwrap();
+    node.approvals.decide(&approver(), &approval, ApproverDecision::Yes(None)).await.unwrap();
     let (ballot, cautions) = open_ballot(&node).await;
     assert_eq!(cautions, flagged);
     assert_eq!(
@@ -276,14 +276,14 @@ async fn an_outdated_amendment_is_refused_until_it_is_confirmed_and_what_it_remo
     assert!(refused.reason() == Reason::AmendedSince && refused.to_string().contains("added: DORANEK"), "{refused}");
     let shown = node.approvals.approval(&approver(), &waiting).await.unwrap().warnings.cautions;
     assert!(matches!(shown[0], CautionCode::AmendedSince { .. }), "{shown:?}");
-    let late = node.approvals.decide(&approver(), &waiting, Decided::Yes(None)).await;
+    let late = node.approvals.decide(&approver(), &waiting, ApproverDecision::Yes(None)).await;
     assert_eq!(late.unwrap_err().reason(), Reason::AmendedSince);
 
     node.ballots.requests.confirm_base(&author, old, None, None).await.unwrap();
     let removes = [CautionCode::Removes { entry, removed: vec!["DORANEK".into()], fields: vec!["names".into()] }];
     let (approval, cautions) = request(&node, ask().await).await;
     assert_eq!(cautions, removes);
-    node.approvals.decide(&approver(), &approval, Decided::Yes(None)).await.unwrap();
+    node.approvals.decide(&approver(), &approval, ApproverDecision::Yes(None)).await.unwrap();
     assert_eq!(open_ballot(&node).await.1, removes);
 }
 
@@ -302,7 +302,7 @@ async fn a_motion_names_the_ballot_in_its_way_at_the_request_and_at_the_approval
 
     let shown = node.approvals.approval(&approver(), &waiting).await.unwrap().warnings.cautions;
     assert!(matches!(&shown[..], [CautionCode::OtherBallotOpen { ballot: id, .. }] if id.to_string() == ballot));
-    let late = node.approvals.decide(&approver(), &waiting, Decided::Yes(None)).await.unwrap_err();
+    let late = node.approvals.decide(&approver(), &waiting, ApproverDecision::Yes(None)).await.unwrap_err();
     for refused in [annul().await.unwrap_err(), late] {
         assert_eq!(refused.reason(), Reason::OtherBallotOpen);
         assert!(refused.to_string().contains(ballot.get(..10).unwrap()), "{refused}");
@@ -322,7 +322,7 @@ async fn a_name_in_free_text_and_a_second_request_for_a_measure_are_flagged() {
     assert_eq!(cautions, []);
     let (second, cautions) = attach("M-3", "ACT 7.").await;
     assert_eq!(cautions, [CautionCode::MeasureRequested { approval: first.clone() }]);
-    node.approvals.decide(&approver(), &first, Decided::Yes(None)).await.unwrap();
+    node.approvals.decide(&approver(), &first, ApproverDecision::Yes(None)).await.unwrap();
     let cautions = node.approvals.approval(&approver(), &second).await.unwrap().warnings.cautions;
     assert_eq!(cautions, [CautionCode::MeasureAttached { measure: "M-2".into() }]);
 

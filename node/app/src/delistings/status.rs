@@ -10,7 +10,7 @@ use comity_core::sharing::no_access::NoAccess;
 use comity_core::{MemberId, RecordId, RecordKind, SpiffeId, Timestamp};
 
 use crate::boxed::boxed;
-use crate::delistings::{DelistingState, DelistingView, Delistings, Undelivered};
+use crate::delistings::{DelistingState, DelistingView, Delistings, UndeliveredRequest};
 use crate::error::AppError;
 use crate::records::Position;
 use crate::records::view::RecordView;
@@ -81,10 +81,10 @@ impl Message {
         })
     }
 
-    fn undelivered_to(&self, to: MemberId) -> Option<Undelivered> {
+    fn undelivered_to(&self, to: MemberId) -> Option<UndeliveredRequest> {
         let cause = *self.blind.get(&to).filter(|_| !self.is_visible_to(to))?;
         let is_refusal = matches!(self.content, ReadBody::DelistingRefusal(_));
-        Some(Undelivered { to, is_refusal, cause })
+        Some(UndeliveredRequest { to, is_refusal, cause })
     }
 
     /// Whether a member knows this record. Only then does it have an effect for that member.
@@ -98,7 +98,7 @@ struct Refusals<'a> {
     /// The reason and the record of each that counts, by its request and the proposal of the entry.
     given: BTreeMap<(RecordId, RecordId), (&'a str, &'a Message)>,
     /// By their requests.
-    undelivered: BTreeMap<RecordId, Undelivered>,
+    undelivered: BTreeMap<RecordId, UndeliveredRequest>,
 }
 
 impl<'a> Refusals<'a> {

@@ -30,7 +30,7 @@ use crate::records::notes::stored::Note;
 /// A note that a dossier was written. Its key is the id of the approval.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(crate) struct Written {
+pub(crate) struct DossierWrittenNote {
     /// The first time.
     pub(crate) at: Timestamp,
     /// How many publications its proof had then.
@@ -39,7 +39,7 @@ pub(crate) struct Written {
     pub(crate) network: BTreeSet<EntryId>,
 }
 
-impl Note for Written {
+impl Note for DossierWrittenNote {
     const KIND: NoteKind = NoteKind::DossierWritten;
 }
 
@@ -118,7 +118,7 @@ impl Dossiers {
             let action = Action::Record(RecordAction::Dossier(Box::new(selection.clone())));
             let Some(basis) = self.record_visibility.visible_basis(person, &approval, &action).await? else { continue };
             let approved = approval.decided.unwrap_or(approval.created);
-            let written = self.record_notes.notes::<Written>(&approval.id, 1).await?.pop();
+            let written = self.record_notes.notes::<DossierWrittenNote>(&approval.id, 1).await?.pop();
             let is_given = written.is_some() || self.may_lack_note(approved).await?;
             let mut changes = Vec::new();
             if is_given {
@@ -181,7 +181,7 @@ impl Dossiers {
     async fn changes_of_list(
         &self,
         entry: &EntryId,
-        written: Option<&Written>,
+        written: Option<&DossierWrittenNote>,
         approved: Timestamp,
         was_told: &(dyn Fn(&str) -> bool + Sync),
     ) -> Result<Vec<Change>, AppError> {
@@ -275,11 +275,11 @@ impl Dossiers {
         list_size: u64,
         ties: &[Tie],
     ) -> Result<(), AppError> {
-        let first = self.record_notes.notes::<Written>(&approval.id, 1).await?.pop();
+        let first = self.record_notes.notes::<DossierWrittenNote>(&approval.id, 1).await?.pop();
         if first.is_none() && self.may_lack_note(approval.decided.unwrap_or(at)).await? {
             return Ok(());
         }
-        let mut written = first.unwrap_or(Written { at, list_size, network: BTreeSet::new() });
+        let mut written = first.unwrap_or(DossierWrittenNote { at, list_size, network: BTreeSet::new() });
         written.network.extend(named_entries(ties));
         let given = GivenDossier {
             approval: approval.id.clone(),

@@ -16,7 +16,7 @@ use crate::action::ApprovalRequest;
 use crate::boxed::boxed;
 use crate::dossiers::Dossiers;
 use crate::error::{AppError, InternalError};
-use crate::plan::{ActionObstacle, Planned};
+use crate::plan::{ActionObstacle, PlanResult};
 use crate::records::Position;
 use crate::records::reading::related::Related;
 use crate::records::view::RecordView;
@@ -207,7 +207,7 @@ impl Dossiers {
     }
 
     /// INVARIANT: only the versions that two people saw leave, and none that was corrected or taken back since.
-    pub(crate) async fn exhibit_rows(&self, person: &SpiffeId, selection: &Selection) -> Planned<Vec<StoredRecord>> {
+    pub(crate) async fn exhibit_rows(&self, person: &SpiffeId, selection: &Selection) -> PlanResult<Vec<StoredRecord>> {
         let entry = &selection.entry;
         self.ensure_dossier_is_possible(entry).map_err(|error| ActionObstacle::of_changed(entry, error))?;
         let chosen: Vec<_> = selection.exhibits.iter().map(|it| (it.record, it.version)).collect();

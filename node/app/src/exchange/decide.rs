@@ -13,7 +13,7 @@ use comity_store::sharing::outbox::DeliveryCandidate;
 use crate::error::{AppError, InternalError};
 use crate::exchange::Exchange;
 use crate::exchange::decision::Decision;
-use crate::policies::delivery_inputs::Reading;
+use crate::policies::delivery_inputs::InputsPurpose;
 use crate::policies::terms::terms_of;
 
 impl Exchange {
@@ -24,7 +24,7 @@ impl Exchange {
         party: &Party,
         candidates: &[DeliveryCandidate],
         situations: &[DeliveryInputs],
-        reading: Reading,
+        reading: InputsPurpose,
     ) -> Result<Vec<Decision>, AppError> {
         let discovers = self.discovered_targets(party, candidates, reading).await?;
         // INVARIANT: no view links to a record that its reader may not discover.
@@ -57,8 +57,8 @@ impl Exchange {
         party: &Party,
         rows: Vec<DeliveryCandidate>,
     ) -> Result<Vec<(DeliveryCandidate, Decision)>, AppError> {
-        let situations = self.policies.situations(party, &rows, Reading::NEW_ITEMS).await?;
-        let decisions = self.decide_all(party, &rows, &situations, Reading::NEW_ITEMS).await?;
+        let situations = self.policies.situations(party, &rows, InputsPurpose::NEW_ITEMS).await?;
+        let decisions = self.decide_all(party, &rows, &situations, InputsPurpose::NEW_ITEMS).await?;
         let mut decided = Vec::with_capacity(rows.len());
         self.note_reported_copies(party.member, &rows, &decisions).await?;
         let mut unpaused = BTreeSet::new();
@@ -117,7 +117,7 @@ impl Exchange {
         &self,
         party: &Party,
         candidates: &[DeliveryCandidate],
-        reading: Reading,
+        reading: InputsPurpose,
     ) -> Result<BTreeSet<RecordId>, AppError> {
         let links = candidates.iter().flat_map(|candidate| &candidate.links);
         let targets: BTreeSet<RecordId> = links.filter_map(own_target(self.members.member())).collect();

@@ -26,7 +26,7 @@ impl Decision {
 }
 
 /// A numbered row, with its candidate and the decision on it.
-pub(super) struct Released {
+pub(super) struct ReleasedRow {
     pub(super) row: Numbered,
     pub(super) candidate: Option<DeliveryCandidate>,
     pub(super) decision: Decision,

@@ -16,7 +16,7 @@ use ed25519_dalek::VerifyingKey;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::exchange::Exchange;
-use crate::policies::delivery_inputs::Reading;
+use crate::policies::delivery_inputs::InputsPurpose;
 use crate::policies::terms::shown;
 use crate::restored;
 
@@ -104,12 +104,12 @@ impl Exchange {
         let party = self.members.party(partner).ok_or(AppError::NotFound("partner"))?;
         let records: Vec<RecordId> = held.keys().copied().collect();
         let candidates = self.store.outbox().candidates(partner, &records).await.map_err(InternalError::Store)?;
-        let mut situations = self.policies.situations(&party, &candidates, Reading::NEW_ITEMS).await?;
+        let mut situations = self.policies.situations(&party, &candidates, InputsPurpose::NEW_ITEMS).await?;
         for (candidate, situation) in candidates.iter().zip(&mut situations) {
             situation.holds =
                 held.get(&candidate.record).map_or(PartyCopyState::Nothing, |copy| holding(candidate, copy));
         }
-        let decided = self.decide_all(&party, &candidates, &situations, Reading::NEW_ITEMS).await?;
+        let decided = self.decide_all(&party, &candidates, &situations, InputsPurpose::NEW_ITEMS).await?;
         let mut decisions = HeldDecisions::default();
         for ((candidate, situation), decision) in candidates.iter().zip(situations).zip(decided) {
             let Some(held) = held.get(&candidate.record) else { continue };

@@ -7,10 +7,10 @@ use comity_core::sharing::release::Party;
 use comity_store::sharing::outbox::{Numbered, ReleasedChange};
 
 use crate::error::{AppError, InternalError};
-use crate::exchange::decision::{Released, denied};
+use crate::exchange::decision::{ReleasedRow, denied};
 use crate::exchange::resend::lost_before;
 use crate::exchange::{Exchange, outbox_error};
-use crate::policies::delivery_inputs::Reading;
+use crate::policies::delivery_inputs::InputsPurpose;
 
 impl Exchange {
     /// The items after number `sent`.
@@ -19,7 +19,7 @@ impl Exchange {
         party: &Party,
         sent: u64,
         limit: usize,
-    ) -> Result<Vec<Released>, AppError> {
+    ) -> Result<Vec<ReleasedRow>, AppError> {
         let outbox = self.store.outbox();
         let mut rows = outbox.released_after(party.member, sent, limit).await.map_err(InternalError::Store)?;
         let mut because = "hard:not-active";
@@ -40,7 +40,7 @@ impl Exchange {
                 break;
             }
             let row = Numbered { change: ReleasedChange::Retract, ..row };
-            released.push(Released { row, candidate: None, decision: denied(because) });
+            released.push(ReleasedRow { row, candidate: None, decision: denied(because) });
         }
         Ok(released)
     }
@@ -50,7 +50,7 @@ impl Exchange {
         let outbox = self.store.outbox();
         let mut records = outbox.to_retract(party.member, limit).await.map_err(InternalError::Store)?;
         let candidates = outbox.candidates(party.member, &records).await.map_err(InternalError::Store)?;
-        let situations = self.policies.situations(party, &candidates, Reading::NEW_ITEMS).await?;
+        let situations = self.policies.situations(party, &candidates, InputsPurpose::NEW_ITEMS).await?;
         for (candidate, situation) in candidates.iter().zip(situations) {
             let (delivery, _) = self.policies.delivery(party, candidate, &situation);
             if situation.after(delivery).held_view().is_some() {

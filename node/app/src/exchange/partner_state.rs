@@ -72,14 +72,14 @@ pub(crate) struct PartnerState {
 /// The refused releases for a partner that are not yet recorded and removed from the queue.
 #[derive(Debug, Default)]
 pub(super) struct Refusals {
-    waiting: Mutex<BTreeMap<RecordId, Refused>>,
+    waiting: Mutex<BTreeMap<RecordId, RefusedRelease>>,
     /// One at a time, so that nothing is recorded twice.
     pub(super) recording: tokio::sync::Mutex<()>,
     dismissals: AtomicU64,
 }
 
 #[derive(Debug, Clone)]
-pub(super) struct Refused {
+pub(super) struct RefusedRelease {
     pub(super) ticket: u64,
     pub(super) version: VersionId,
     pub(super) because: Vec<String>,
@@ -95,7 +95,7 @@ pub(super) enum Refusal {
 }
 
 impl Refusals {
-    pub(super) fn waiting(&self) -> MutexGuard<'_, BTreeMap<RecordId, Refused>> {
+    pub(super) fn waiting(&self) -> MutexGuard<'_, BTreeMap<RecordId, RefusedRelease>> {
         self.waiting.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -109,7 +109,7 @@ impl Refusals {
         pending
     }
 
-    pub(super) fn first(&self) -> Vec<(RecordId, Refused)> {
+    pub(super) fn first(&self) -> Vec<(RecordId, RefusedRelease)> {
         self.waiting().iter().take(STEP).map(|(record, refused)| (*record, refused.clone())).collect()
     }
 
@@ -118,7 +118,7 @@ impl Refusals {
         self.dismissals.load(Ordering::Relaxed)
     }
 
-    pub(super) fn done(&self, recorded: &[(RecordId, Refused)]) {
+    pub(super) fn done(&self, recorded: &[(RecordId, RefusedRelease)]) {
         self.dismissals.fetch_add(1, Ordering::Relaxed);
         let mut waiting = self.waiting();
         for (record, refused) in recorded {
@@ -191,7 +191,7 @@ mod tests {
     fn a_record_that_is_refused_again_while_it_is_recorded_still_waits() {
         let [once, twice] = [1, 2].map(|serial| proposal_id(member("FR"), serial));
         let version = "cd".repeat(16).parse().unwrap();
-        let refused = |ticket| Refused { ticket, version, because: Vec::new(), kind: Refusal::Silent };
+        let refused = |ticket| RefusedRelease { ticket, version, because: Vec::new(), kind: Refusal::Silent };
         let refusals = Refusals::default();
         refusals.waiting().extend([(once, refused(1)), (twice, refused(2))]);
         let recorded = refusals.first();

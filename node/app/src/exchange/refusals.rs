@@ -9,7 +9,7 @@ use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::exchange::Exchange;
 use crate::exchange::decision::Decision;
-use crate::exchange::partner_state::{PartnerState, Refusal, Refused};
+use crate::exchange::partner_state::{PartnerState, Refusal, RefusedRelease};
 use crate::exchange::record_size::{REASONS_MAX, RECORD_FULL_BYTES, size_in_record};
 
 /// How many refusals wait in memory: beyond that they are recorded at once.
@@ -28,7 +28,7 @@ impl Exchange {
             let mut waiting = state.refusals.waiting();
             for (row, decision) in decided.iter().filter(|(_, decision)| decision.delivery.view().is_none()) {
                 let because = decision.because.clone();
-                waiting.insert(row.record, Refused { ticket: row.ticket, version: row.version, because, kind });
+                waiting.insert(row.record, RefusedRelease { ticket: row.ticket, version: row.version, because, kind });
             }
             waiting.len() > WAITING_MAX
         };

@@ -23,7 +23,7 @@ use comity_store::sharing::outbox::{Decided, DeliveryCandidate, ReleasedChange};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::exchange::Exchange;
-use crate::exchange::decision::{Decision, Released};
+use crate::exchange::decision::{Decision, ReleasedRow};
 use crate::exchange::page_fill::{PageFill, Step};
 use crate::exchange::partner_state::{PagingState, PartnerState, Refusal};
 use crate::exchange::record_size::{REASONS_MAX, RECORD_FULL_BYTES, size_in_record};
@@ -156,7 +156,7 @@ impl Exchange {
         state: &PartnerState,
         paging: &mut PagingState,
         turn: Turn,
-    ) -> Result<Vec<Released>, AppError> {
+    ) -> Result<Vec<ReleasedRow>, AppError> {
         if sent < self.store.outbox().last_number(party.member).await.map_err(InternalError::Store)? {
             // Numbers have no gaps, so a withdrawal waits behind those that are held back.
             if turn != Turn::All {
@@ -185,7 +185,7 @@ impl Exchange {
         state: &PartnerState,
         paging: &mut PagingState,
         turn: Turn,
-    ) -> Result<Vec<Released>, AppError> {
+    ) -> Result<Vec<ReleasedRow>, AppError> {
         let mut fill = PageFill::new(paging.after, paging.fits);
         let mut released = Vec::new();
         loop {
@@ -248,7 +248,7 @@ impl Exchange {
         partner: MemberId,
         state: &PartnerState,
         rows: Vec<(DeliveryCandidate, Decision)>,
-    ) -> Result<Vec<Released>, AppError> {
+    ) -> Result<Vec<ReleasedRow>, AppError> {
         self.defer_refusals(partner, state, &rows, Refusal::Retraction).await?;
         let decisions = rows.iter().map(|(candidate, decision)| Decided {
             record: candidate.record,
@@ -261,18 +261,18 @@ impl Exchange {
         let mut by_record: BTreeMap<RecordId, _> = rows.into_iter().map(|row| (row.0.record, row)).collect();
         let released = numbered.into_iter().filter_map(|row| {
             let (candidate, decision) = by_record.remove(&row.record)?;
-            Some(Released { row, candidate: Some(candidate), decision })
+            Some(ReleasedRow { row, candidate: Some(candidate), decision })
         });
         Ok(released.collect())
     }
 
-    async fn page(&self, partner: MemberId, released: Vec<Released>, full_bytes: usize) -> Result<Page, AppError> {
+    async fn page(&self, partner: MemberId, released: Vec<ReleasedRow>, full_bytes: usize) -> Result<Page, AppError> {
         let (mut items, mut touched) = (Vec::with_capacity(released.len()), Vec::with_capacity(released.len()));
         let (mut bytes, mut record_bytes) = (0, 0);
         let first_number = released.first().map_or(0, |r| r.row.number);
         let mut last_number = first_number;
         let salts = fresh::salts(released.len())?;
-        for (Released { row, candidate, decision }, salt) in released.into_iter().zip(salts) {
+        for (ReleasedRow { row, candidate, decision }, salt) in released.into_iter().zip(salts) {
             let (change, access) = match (row.change, candidate) {
                 (ReleasedChange::Upsert { level, .. }, Some(candidate)) => {
                     match self.store.outbox().documents(&candidate).await {

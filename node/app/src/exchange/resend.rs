@@ -7,9 +7,9 @@ use comity_core::sharing::release::Party;
 use comity_store::sharing::outbox::{DeliveryCandidate, Numbered, ReleasedChange};
 
 use crate::error::{AppError, InternalError};
-use crate::exchange::decision::{Decision, Released, denied};
+use crate::exchange::decision::{Decision, ReleasedRow, denied};
 use crate::exchange::{Exchange, outbox_error};
-use crate::policies::delivery_inputs::Reading;
+use crate::policies::delivery_inputs::InputsPurpose;
 
 impl Exchange {
     /// The rows that were released but did not arrive, each decided again.
@@ -18,14 +18,14 @@ impl Exchange {
         party: &Party,
         sent: u64,
         limit: usize,
-    ) -> Result<Vec<Released>, AppError> {
+    ) -> Result<Vec<ReleasedRow>, AppError> {
         let outbox = self.store.outbox();
         let rows = outbox.released_after(party.member, sent, limit).await.map_err(InternalError::Store)?;
         let records: Vec<RecordId> = rows.iter().map(|row| row.record).collect();
         let candidates =
             outbox.candidates_with_documents(party.member, &records).await.map_err(InternalError::Store)?;
         // INVARIANT: a partner that asks for a number again does not have it, so a paused share gives it nothing.
-        let reading = Reading::ForPage { asked_after: Some(sent) };
+        let reading = InputsPurpose::ForPage { asked_after: Some(sent) };
         let situations = self.policies.situations(party, &candidates, reading).await?;
         let decisions = self.decide_all(party, &candidates, &situations, reading).await?;
         let mut known: BTreeMap<RecordId, (DeliveryCandidate, Decision)> =
@@ -54,7 +54,7 @@ impl Exchange {
                 }
             }
             let (candidate, decision) = decided.map_or((None, None), |(c, d)| (Some(c), Some(d)));
-            released.push(Released { row, candidate, decision: decision.unwrap_or_else(|| denied("superseded")) });
+            released.push(ReleasedRow { row, candidate, decision: decision.unwrap_or_else(|| denied("superseded")) });
         }
         if !forbidden.is_empty() {
             outbox.rewrite_all_as_retractions(party.member, forbidden).await.map_err(outbox_error)?;
@@ -67,10 +67,10 @@ impl Exchange {
 ///
 /// INVARIANT: numbers have no gaps. A number that only a lost store knew is sent as a retraction of the next record,
 /// whose real state follows under a later number.
-pub(super) fn lost_before(row: &Numbered, first: u64) -> impl Iterator<Item = Released> + use<> {
+pub(super) fn lost_before(row: &Numbered, first: u64) -> impl Iterator<Item = ReleasedRow> + use<> {
     let record = row.record;
     (first..row.number).map(move |number| {
         let row = Numbered { number, record, change: ReleasedChange::Retract, superseded: true };
-        Released { row, candidate: None, decision: denied("superseded") }
+        ReleasedRow { row, candidate: None, decision: denied("superseded") }
     })
 }

@@ -14,8 +14,8 @@ use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
 use crate::inquiries::{Inquiries, InquiryState};
-use crate::plan::{ActionObstacle, PlanContext, Planned};
-use crate::policies::releases::{Inactive, Proposed};
+use crate::plan::{ActionObstacle, PlanContext, PlanResult};
+use crate::policies::releases::{Inactive, ProposedChange};
 use crate::records::sharing::plans::RecordPlan;
 use crate::records::sharing::requests::ensure_use_allowed;
 
@@ -77,7 +77,7 @@ impl Inquiries {
     }
 
     /// A reply is stored, and shared together with its records.
-    pub(crate) async fn plan_reply(&self, occasion: PlanContext<'_>, planned: &PlannedReply) -> Planned<RecordPlan> {
+    pub(crate) async fn plan_reply(&self, occasion: PlanContext<'_>, planned: &PlannedReply) -> PlanResult<RecordPlan> {
         let &PlannedReply { id, version, salts, .. } = planned;
         if occasion.is_open() && self.store.records().get(id).await.map_err(InternalError::Store)?.is_some() {
             return Ok(RecordPlan::Nothing);
@@ -99,7 +99,7 @@ impl Inquiries {
         Ok(RecordPlan::Release { new: vec![new], shares: vec![share] })
     }
 
-    async fn ensure_reply_is_owed(&self, author: &SpiffeId, reply: &InquiryReply) -> Planned<()> {
+    async fn ensure_reply_is_owed(&self, author: &SpiffeId, reply: &InquiryReply) -> PlanResult<()> {
         let inquiry = self.inquiries(author).await?.into_iter().find(|it| it.record.id == reply.about);
         let inquiry = inquiry.ok_or_else(|| ActionObstacle::of_changed(reply.about, AppError::NotFound("request")))?;
         if inquiry.record.version != reply.about_version {
@@ -132,7 +132,7 @@ impl Inquiries {
         {
             return Err(unseen(asker, ended.row.id, "its earlier access has ended"));
         }
-        let proposed = Proposed::Share(Share::PLAIN);
+        let proposed = ProposedChange::Share(Share::PLAIN);
         for reached in self.policies.reached(reader, &[asker], &new, proposed, Inactive::GetsNothing).await? {
             if reached.sees.is_none() {
                 return Err(unseen(asker, reached.record, &reached.missing.join("; ")));

@@ -23,10 +23,10 @@ pub trait Token: std::fmt::Debug + Send + Sync + 'static {
 
 /// Clones share it.
 #[derive(Debug, Clone)]
-pub struct DecisionSigner(Arc<Held>);
+pub struct DecisionSigner(Arc<KeyLocation>);
 
 #[derive(Debug)]
-enum Held {
+enum KeyLocation {
     InMemory(SigningKey),
     /// Requests wait for the token in their order, and not each on a thread.
     InToken {
@@ -38,38 +38,38 @@ enum Held {
 
 impl From<SigningKey> for DecisionSigner {
     fn from(key: SigningKey) -> Self {
-        Self(Arc::new(Held::InMemory(key)))
+        Self(Arc::new(KeyLocation::InMemory(key)))
     }
 }
 
 impl DecisionSigner {
     pub fn in_token(public: VerifyingKey, token: impl Token) -> Self {
-        Self(Arc::new(Held::InToken { public, token: Arc::new(Mutex::new(token)), has_worked: Arc::default() }))
+        Self(Arc::new(KeyLocation::InToken { public, token: Arc::new(Mutex::new(token)), has_worked: Arc::default() }))
     }
 
     pub fn verifying_key(&self) -> VerifyingKey {
         match &*self.0 {
-            Held::InMemory(key) => key.verifying_key(),
-            Held::InToken { public, .. } => *public,
+            KeyLocation::InMemory(key) => key.verifying_key(),
+            KeyLocation::InToken { public, .. } => *public,
         }
     }
 
     pub fn is_in_token(&self) -> bool {
-        matches!(*self.0, Held::InToken { .. })
+        matches!(*self.0, KeyLocation::InToken { .. })
     }
 
     /// For a token: whether its last probe has succeeded, and every signature since.
     pub fn is_ready(&self) -> bool {
         match &*self.0 {
-            Held::InMemory(_) => true,
-            Held::InToken { has_worked, .. } => has_worked.load(Ordering::Relaxed),
+            KeyLocation::InMemory(_) => true,
+            KeyLocation::InToken { has_worked, .. } => has_worked.load(Ordering::Relaxed),
         }
     }
 
     /// # Errors
     /// Why its token cannot sign.
     pub async fn probe(&self) -> Result<(), String> {
-        let Held::InToken { token, has_worked, .. } = &*self.0 else { return Ok(()) };
+        let KeyLocation::InToken { token, has_worked, .. } = &*self.0 else { return Ok(()) };
         let probed = ask(token, |token| token.probe()).await;
         has_worked.store(probed.is_ok(), Ordering::Relaxed);
         probed
@@ -77,8 +77,8 @@ impl DecisionSigner {
 
     pub(crate) async fn sign(&self, message: Vec<u8>) -> Result<[u8; 64], NotSigned> {
         match &*self.0 {
-            Held::InMemory(key) => Ok(key.sign(&message).to_bytes()),
-            Held::InToken { token, has_worked, .. } => {
+            KeyLocation::InMemory(key) => Ok(key.sign(&message).to_bytes()),
+            KeyLocation::InToken { token, has_worked, .. } => {
                 let has_worked = Arc::clone(has_worked);
                 let signed = ask(token, move |token| Ok(sign_in_token(token, &message, &has_worked))).await;
                 signed.map_err(NotSigned::Gone)?

@@ -58,17 +58,17 @@ impl Ends {
 
 /// Expiry times and problems with files. Its size is limited by the roster and the number of settings.
 #[derive(Debug, Default)]
-pub(super) struct Expiries(Mutex<Known>);
+pub(super) struct Expiries(Mutex<KnownExpiries>);
 
 #[derive(Debug, Default)]
-pub(super) struct Known {
+pub(super) struct KnownExpiries {
     pub(super) ends: BTreeMap<Ends, Timestamp>,
     /// The warning for each setting that has a problem.
     pub(super) settings: BTreeMap<&'static str, Warning>,
 }
 
 impl Expiries {
-    pub(super) fn known(&self) -> MutexGuard<'_, Known> {
+    pub(super) fn known(&self) -> MutexGuard<'_, KnownExpiries> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 

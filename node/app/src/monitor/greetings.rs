@@ -35,7 +35,7 @@ pub struct Greeting {
 
 /// Why a partner's node did not answer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Unanswered {
+pub enum GreetingFailure {
     /// It timed out: the node or the network is slow.
     Slow,
     /// There is no connection to it.
@@ -50,7 +50,7 @@ pub struct PartnerConnection {
     /// The shortest of the last round trips.
     pub round_trip: Option<Duration>,
     /// How the last call went; `None` if none was made.
-    pub last: Option<Result<(), Unanswered>>,
+    pub last: Option<Result<(), GreetingFailure>>,
     /// How far its clock is ahead of this node's, in seconds; behind where negative.
     pub clock_ahead_s: Option<i64>,
 }
@@ -71,16 +71,16 @@ impl Moment {
 /// The last greetings of each partner in the roster.
 #[derive(Debug, Default)]
 pub(super) struct Greetings {
-    partners: Mutex<BTreeMap<MemberId, Known>>,
+    partners: Mutex<BTreeMap<MemberId, PartnerContact>>,
     /// From when this node's certificate is valid. With a clock before that, no partner can be greeted.
     certificate_begins: Mutex<Option<Timestamp>>,
 }
 
 #[derive(Debug, Default)]
-pub(super) struct Known {
+pub(super) struct PartnerContact {
     version: Option<String>,
     round_trips: VecDeque<Duration>,
-    last: Option<Result<(), Unanswered>>,
+    last: Option<Result<(), GreetingFailure>>,
     /// The partner's time, and this node's monotonic time at that moment.
     clock: Option<(Timestamp, Instant)>,
     timing: Option<Timing>,
@@ -90,7 +90,7 @@ pub(super) struct Known {
     pub(super) detour: Option<Detour>,
 }
 
-impl Known {
+impl PartnerContact {
     fn clock_ahead_s(&self, now: Moment) -> Option<i64> {
         let (clock, since) = self.clock?;
         let passed = i64::try_from(now.instant.saturating_duration_since(since).as_micros()).ok()?;
@@ -99,7 +99,7 @@ impl Known {
 }
 
 impl Greetings {
-    pub(super) fn known(&self) -> MutexGuard<'_, BTreeMap<MemberId, Known>> {
+    pub(super) fn known(&self) -> MutexGuard<'_, BTreeMap<MemberId, PartnerContact>> {
         self.partners.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -107,11 +107,11 @@ impl Greetings {
         self.certificate_begins.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    pub(super) fn unanswered(&self, member: MemberId, why: Unanswered) {
+    pub(super) fn unanswered(&self, member: MemberId, why: GreetingFailure) {
         let mut known = self.known();
         let partner = known.entry(member).or_default();
         partner.last = Some(Err(why));
-        if why == Unanswered::Unreachable {
+        if why == GreetingFailure::Unreachable {
             partner.round_trips.clear();
             partner.stays_behind = false;
         }
@@ -341,7 +341,7 @@ mod tests {
 
         let other = greetings(&[("DE", 1, 0), ("CA", 90, 0)]);
         other.refused_certificate(member("CA"));
-        other.unanswered(member("CA"), Unanswered::Unreachable);
+        other.unanswered(member("CA"), GreetingFailure::Unreachable);
         assert_eq!(reasons(&other, Timing::default()), ["PARTNER_CLOCK_WRONG"]);
         assert_eq!(other.clocks_agree(now()), (true, false));
         // Both partners refuse it: this node's clock is wrong.
@@ -374,9 +374,9 @@ mod tests {
     fn a_partner_that_says_it_is_behind_is_named_although_it_answers_too_late() {
         let greetings = greetings(&[("DE", 1, 0)]);
         greetings.said_behind(member("DE"));
-        greetings.unanswered(member("DE"), Unanswered::Slow);
+        greetings.unanswered(member("DE"), GreetingFailure::Slow);
         assert_eq!(reasons(&greetings, Timing::default()), ["PARTNER_BEHIND"]);
-        greetings.unanswered(member("DE"), Unanswered::Unreachable);
+        greetings.unanswered(member("DE"), GreetingFailure::Unreachable);
         assert_eq!(reasons(&greetings, Timing::default()), [""; 0]);
     }
 
@@ -396,9 +396,9 @@ mod tests {
         let greetings = greetings(&[("JP", 400, 0), ("JP", 250, 0), ("JP", 900, 0)]);
         assert_eq!(greetings.connection(member("JP"), now()).round_trip, Some(Duration::from_millis(250)));
         assert_eq!(greetings.connection(member("CA"), now()), PartnerConnection::default());
-        greetings.unanswered(member("JP"), Unanswered::Slow);
+        greetings.unanswered(member("JP"), GreetingFailure::Slow);
         assert_eq!(greetings.connection(member("JP"), now()).round_trip, Some(Duration::from_millis(250)));
-        greetings.unanswered(member("JP"), Unanswered::Unreachable);
+        greetings.unanswered(member("JP"), GreetingFailure::Unreachable);
         assert_eq!(greetings.connection(member("JP"), now()).round_trip, None);
     }
 }

@@ -37,12 +37,12 @@ pub struct GapDraft {
     pub subject: String,
     /// The entry that it is about.
     pub entry: Option<EntryId>,
-    pub what: Drafted,
+    pub what: DraftedItem,
 }
 
 /// A proposal to be completed, or a measure that waits for another person.
 #[derive(Debug, Clone)]
-pub enum Drafted {
+pub enum DraftedItem {
     Proposal(RecordId),
     Measure {
         measure: Box<Measure>,

@@ -18,8 +18,8 @@ use serde_json::{Value, json};
 use super::following_tests::{approve, drafted, gaps};
 use crate::approvals::link_tests::{adopt, table};
 use crate::official_lists::ImportOptions;
-use crate::official_lists::drafted::{Drafted, GapDrafts};
-use crate::official_lists::gap_drafts::Drafting;
+use crate::official_lists::drafted::{DraftedItem, GapDrafts};
+use crate::official_lists::gap_drafts::GapDraftOptions;
 use crate::official_lists::gaps::GapFilter;
 use crate::test_node::{TestNode, operator};
 
@@ -198,7 +198,7 @@ async fn end_measures(node: &TestNode, entry: &EntryId) {
 
 pub(super) async fn carry_out(node: &TestNode, made: GapDrafts) {
     for draft in made.drafts {
-        if let Drafted::Proposal(id) = draft.what {
+        if let DraftedItem::Proposal(id) = draft.what {
             Box::pin(table(node, id, draft.entry)).await;
         }
     }
@@ -209,14 +209,14 @@ pub(super) async fn carry_out(node: &TestNode, made: GapDrafts) {
 
 /// Drafts, replaces and approves whatever a filter takes.
 pub(super) async fn follow_routine(node: &TestNode) {
-    let together = Drafting::Together { marking: Some(official()), given: GivenParts::default() };
+    let together = GapDraftOptions::Together { marking: Some(official()), given: GivenParts::default() };
     carry_out(node, drafted(node, &[], together).await).await;
-    carry_out(node, drafted(node, &[], Drafting::Replace(GivenParts::default())).await).await;
+    carry_out(node, drafted(node, &[], GapDraftOptions::Replace(GivenParts::default())).await).await;
 }
 
 pub(super) async fn drafted_by_ids(node: &TestNode, gaps: &[&Gap]) -> GapDrafts {
     let filter = GapFilter { ids: gaps.iter().map(|gap| gap.id).collect(), ..GapFilter::default() };
-    let drafting = Drafting::Together { marking: Some(official()), given: GivenParts::default() };
+    let drafting = GapDraftOptions::Together { marking: Some(official()), given: GivenParts::default() };
     node.official_lists.draft_gaps(&operator().into(), &filter, &drafting).await.unwrap()
 }
 
@@ -413,7 +413,7 @@ async fn what_was_removed_or_ended_returns_only_by_its_id_and_with_a_warning_eve
     let found = gaps(&node).await;
     let decided: Vec<&Gap> = found.iter().filter(|gap| gap.remedy == Some(Remedy::Reconsider)).collect();
     let made = drafted_by_ids(&node, &decided).await;
-    let Drafted::Proposal(id) = made.drafts[1].what else { panic!("{made:?}") };
+    let DraftedItem::Proposal(id) = made.drafts[1].what else { panic!("{made:?}") };
     let tabling =
         node.ballots.requests.request_tabling(&operator(), id, None, Some(entry.clone())).await.unwrap().action;
     let mut cautions = Vec::new();

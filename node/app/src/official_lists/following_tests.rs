@@ -15,8 +15,8 @@ use serde_json::{Value, json};
 use crate::approvals::link_tests::{adopt, merge, table};
 use crate::approvals::view::ApprovalView;
 use crate::official_lists::ImportOptions;
-use crate::official_lists::drafted::{Drafted, GapDrafts};
-use crate::official_lists::gap_drafts::Drafting;
+use crate::official_lists::drafted::{DraftedItem, GapDrafts};
+use crate::official_lists::gap_drafts::GapDraftOptions;
 use crate::official_lists::gaps::GapFilter;
 use crate::tasks::TaskFilter;
 use crate::test_node::{TestNode, operator, proposal};
@@ -58,7 +58,7 @@ async fn listed(lists: &[&str]) -> (TestNode, EntryId) {
     let node = TestNode::with_rules(3).await;
     import(&node, lists[0], Some(json!({}))).await;
     let entry = list_subject(&node, subject(lists, &json!({}))).await;
-    let together = Drafting::Together { marking: None, given: given("Order 1", "2020") };
+    let together = GapDraftOptions::Together { marking: None, given: given("Order 1", "2020") };
     approve(&node, drafted(&node, &[], together).await.approval).await;
     (node, entry)
 }
@@ -76,7 +76,7 @@ fn given(act: &str, from: &str) -> GivenParts {
     GivenParts { legal_act: Some(act.to_owned()), from: from.parse().ok(), imposes, overwrite: false }
 }
 
-pub(super) async fn drafted(node: &TestNode, kinds: &[GapKind], drafting: Drafting) -> GapDrafts {
+pub(super) async fn drafted(node: &TestNode, kinds: &[GapKind], drafting: GapDraftOptions) -> GapDrafts {
     let filter = GapFilter { kinds: kinds.iter().copied().collect(), ..GapFilter::default() };
     node.official_lists.draft_gaps(&operator().into(), &filter, &drafting).await.unwrap()
 }
@@ -99,7 +99,7 @@ async fn told(node: &TestNode, kind: GapKind) -> Vec<(String, Option<Remedy>)> {
 async fn a_corrected_detail_is_replaced_once_every_source_is_known_to_lack_it() {
     let (node, entry) = listed(&["us", "au"]).await;
     let names = json!([{"full": "VERIK, Tolane", "kind": "primary"}]);
-    let official = || Drafting::Singly(Marking::originator_only(Tier::Official));
+    let official = || GapDraftOptions::Singly(Marking::originator_only(Tier::Official));
     import(&node, "us", Some(json!({"birth_dates": ["1958-11-22"]}))).await;
     let what = |more| vec![(format!("birth date: 1961-03-14, withdrawn by us:7; {more}"), None)];
     assert_eq!(told(&node, GapKind::WithdrawnDetail).await, what("this node lacks au:7"));
@@ -111,7 +111,7 @@ async fn a_corrected_detail_is_replaced_once_every_source_is_known_to_lack_it() 
         import(&node, list, Some(json!({"birth_dates": ["1958-11-22"], "names": names}))).await;
     }
     let made = drafted(&node, &[GapKind::WithdrawnDetail], official()).await;
-    let Drafted::Proposal(id) = made.drafts[0].what else { panic!("{made:?}") };
+    let DraftedItem::Proposal(id) = made.drafts[0].what else { panic!("{made:?}") };
     let asked = node.ballots.requests.request_tabling(&operator(), id, None, Some(entry)).await.unwrap();
     let cautions = node.ballots.cautions.cautions(&operator(), &asked.action.commands()[0]).await.unwrap();
     let [CautionCode::Removes { removed, .. }] = cautions.as_slice() else { panic!("{cautions:?}") };
@@ -199,9 +199,9 @@ async fn a_moved_measure_needs_its_new_act_and_ends_when_its_successor_begins() 
     import(&node, "us", Some(json!({"programmes": [{"authority": "A", "code": "PAARSS"}]}))).await;
     let what = "FR's measure is under SYRIA, and its list now has the subject under PAARSS";
     assert_eq!(told(&node, GapKind::MovedProgramme).await, [(what.to_owned(), None)]);
-    let unknown = drafted(&node, &[], Drafting::Replace(GivenParts::default())).await;
+    let unknown = drafted(&node, &[], GapDraftOptions::Replace(GivenParts::default())).await;
     assert!(unknown.drafts.is_empty() && unknown.incomplete[0].missing.legal_act);
-    let made = drafted(&node, &[], Drafting::Replace(given("Order 2", "2025-06-30"))).await;
+    let made = drafted(&node, &[], GapDraftOptions::Replace(given("Order 2", "2025-06-30"))).await;
     // The end is approved too early, and stays pending.
     let early = node.approve_with(&made.ending.as_ref().unwrap().approval.id, Default::default()).await;
     assert_eq!(early.unwrap_err().reason(), Reason::NotReplaced);
@@ -268,7 +268,7 @@ async fn a_removal_leaves_several_measures_to_a_person() {
 #[tokio::test]
 async fn a_new_name_takes_none_of_several_withdrawn_ones_along() {
     let (node, entry) = listed(&["us"]).await;
-    let official = || Drafting::Singly(Marking::originator_only(Tier::Official));
+    let official = || GapDraftOptions::Singly(Marking::originator_only(Tier::Official));
     let with = |aliases: &[&str]| {
         let aliases = aliases.iter().map(|name| json!({"full": name, "kind": "alias"}));
         let names = aliases.chain([json!({"full": "VERIK, Tolan", "kind": "primary"})]);
@@ -276,7 +276,7 @@ async fn a_new_name_takes_none_of_several_withdrawn_ones_along() {
     };
     import(&node, "us", with(&["Abu Samir", "Abu Nadim"])).await;
     let made = drafted(&node, &[GapKind::MissingDetail], official()).await;
-    let Drafted::Proposal(id) = made.drafts[0].what else { panic!("{made:?}") };
+    let DraftedItem::Proposal(id) = made.drafts[0].what else { panic!("{made:?}") };
     table(&node, id, Some(entry)).await;
     import(&node, "us", with(&["Abu Karim"])).await;
     assert_eq!(drafted(&node, &[GapKind::MissingDetail], official()).await.drafts[0].gaps.len(), 1);
@@ -288,5 +288,7 @@ async fn routine_takes_no_name_from_a_record_that_is_about_somebody_else_now() {
     let names = json!([{"full": "VERIK, Yusuf", "kind": "primary"}]);
     import(&node, "us", Some(json!({"names": names, "birth_dates": []}))).await;
     assert_eq!(told(&node, GapKind::MissingDetail).await[0].1, Some(Remedy::Reconsider));
-    assert!(drafted(&node, &[], Drafting::Singly(Marking::originator_only(Tier::Official))).await.drafts.is_empty());
+    assert!(
+        drafted(&node, &[], GapDraftOptions::Singly(Marking::originator_only(Tier::Official))).await.drafts.is_empty()
+    );
 }

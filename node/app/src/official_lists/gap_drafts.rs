@@ -11,7 +11,7 @@ use crate::boxed::boxed;
 use crate::error::AppError;
 use crate::official_lists::OfficialLists;
 use crate::official_lists::corrections::{is_of_detail, routine_of};
-use crate::official_lists::drafted::{Drafted, GapDrafts};
+use crate::official_lists::drafted::{DraftedItem, GapDrafts};
 use crate::official_lists::gaps::GapFilter;
 
 /// The most proposals of one call whose measures get an approval each.
@@ -20,7 +20,7 @@ const PROPOSALS_MAX: usize = 1_000;
 
 /// How gaps are drafted.
 #[derive(Debug, Clone)]
-pub enum Drafting {
+pub enum GapDraftOptions {
     /// Proposals get this marking, and each measure its own approval.
     Singly(Marking),
     /// All measures get one approval.
@@ -46,12 +46,12 @@ impl OfficialLists {
         &self,
         author: &Author,
         filter: &GapFilter,
-        drafting: &Drafting,
+        drafting: &GapDraftOptions,
     ) -> Result<GapDrafts, AppError> {
         let (marking, given, proposals_max) = match drafting {
-            Drafting::Singly(marking) => (Some(marking), None, PROPOSALS_SINGLY_MAX),
-            Drafting::Replace(given) => (None, Some(given), 0),
-            Drafting::Together { marking, given } => (marking.as_ref(), Some(given), PROPOSALS_MAX),
+            GapDraftOptions::Singly(marking) => (Some(marking), None, PROPOSALS_SINGLY_MAX),
+            GapDraftOptions::Replace(given) => (None, Some(given), 0),
+            GapDraftOptions::Together { marking, given } => (marking.as_ref(), Some(given), PROPOSALS_MAX),
         };
         let mut violations = Violations::default();
         given.iter().for_each(|given| given.check("together", &mut violations));
@@ -60,7 +60,7 @@ impl OfficialLists {
         let _guard = self.drafting.lock().await;
         // In this order, a measure that is attached meanwhile is either still waiting or no longer missing.
         let open = self.open_drafts(author).await?;
-        if let Drafting::Replace(given) = drafting {
+        if let GapDraftOptions::Replace(given) = drafting {
             return self.replace_measures(author, (&self.survey(author).await?, &open), filter, given).await;
         }
         let surveyed = self.survey_of(author, filter).await?;
@@ -104,7 +104,7 @@ impl OfficialLists {
         }
         self.draft_measures(author, &surveyed, &measures, &filter.programmes, given, &mut done).await?;
         // New entries, then measures, then amendments, as in the report.
-        done.drafts.sort_by_key(|draft| (draft.entry.is_some(), matches!(draft.what, Drafted::Proposal(_))));
+        done.drafts.sort_by_key(|draft| (draft.entry.is_some(), matches!(draft.what, DraftedItem::Proposal(_))));
         // A correction also closes gaps that were not asked for.
         let closed: BTreeSet<_> = done.drafts.iter().flat_map(|draft| &draft.gaps).collect();
         let drafted = wanted.iter().filter(|gap| closed.contains(&gap.id)).count();

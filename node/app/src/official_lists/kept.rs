@@ -30,7 +30,7 @@ pub(super) struct ImportedList {
 }
 
 /// The subjects of all lists.
-pub(super) struct Joined {
+pub(super) struct JoinedSubjects {
     pub(super) imported: Vec<Arc<ImportedList>>,
     pub(super) agreed: Arc<AgreedNames>,
     /// The position of the last judgement.
@@ -52,7 +52,7 @@ impl ImportedList {
     }
 }
 
-impl Joined {
+impl JoinedSubjects {
     pub(super) fn snapshots(&self) -> Vec<Snapshot> {
         self.imported.iter().map(|list| list.snapshot.clone()).collect()
     }

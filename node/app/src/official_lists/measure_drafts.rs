@@ -11,7 +11,7 @@ use crate::approvals::view::ApprovalView;
 use crate::ballots::planning::measure_notes::TypedDate;
 use crate::error::AppError;
 use crate::official_lists::OfficialLists;
-use crate::official_lists::drafted::{Drafted, GapDraft, GapDrafts, IncompleteMeasure};
+use crate::official_lists::drafted::{DraftedItem, GapDraft, GapDrafts, IncompleteMeasure};
 use crate::official_lists::gaps::SurveyResult;
 
 /// The most measures of one call if each gets its own approval.
@@ -63,8 +63,11 @@ impl OfficialLists {
                 None => Some(Box::new(self.request_for_one(author, &item, &entry, &measure).await?)),
             };
             items.push(item);
-            let what =
-                Drafted::Measure { is_from_typed: listed.is_typed(measure.from), measure: Box::new(measure), approval };
+            let what = DraftedItem::Measure {
+                is_from_typed: listed.is_typed(measure.from),
+                measure: Box::new(measure),
+                approval,
+            };
             done.drafts.push(GapDraft { gaps: vec![gap.id], subject, entry: Some(entry), what });
         }
         self.record_notes.add_notes(author, typed).await?;

@@ -14,20 +14,20 @@ use crate::ballots::planning::measure_notes::Replacement;
 use crate::error::AppError;
 use crate::fresh;
 use crate::official_lists::OfficialLists;
-use crate::official_lists::drafted::{Drafted, GapDraft, GapDrafts, IncompleteMeasure};
+use crate::official_lists::drafted::{DraftedItem, GapDraft, GapDrafts, IncompleteMeasure};
 use crate::official_lists::gaps::{GapFilter, SurveyResult};
 use crate::official_lists::measure_drafts::typed_date;
 use crate::official_lists::open_drafts::OpenDrafts;
 
 /// A measure to end, and the one that takes its place.
-struct Replaced {
+struct MeasureReplacement {
     entry: EntryId,
     wrong: MeasureId,
     by: MeasureId,
     ended: PartialDate,
 }
 
-impl Replaced {
+impl MeasureReplacement {
     /// A wrong measure ends today. One that has lost a programme ends when its successor begins, or, if that has the
     /// same first day, when the list `moved` the subject.
     fn new(entry: &EntryId, old: &Measure, new: &Measure, moved: Option<PartialDate>) -> Self {
@@ -84,7 +84,7 @@ impl OfficialLists {
                 let record = pairing.live_record_of(successor.unwrap_or(old))?;
                 Some(Move::of(old, record, part, &histories)?.since.day)
             };
-            let replace = |old: &Measure, new: &Measure| Replaced::new(&entry.id, old, new, moved(old));
+            let replace = |old: &Measure, new: &Measure| MeasureReplacement::new(&entry.id, old, new, moved(old));
             if open.of(gap).is_some() || (!unfinished.is_empty() && open.ending.contains_key(&entry.id)) {
                 done.drafted_before += 1;
                 continue;
@@ -156,7 +156,7 @@ impl OfficialLists {
             attached.push(item);
             ids.insert(measure.id.clone());
             replaced.push(replace(old, &measure));
-            let what = Drafted::Measure {
+            let what = DraftedItem::Measure {
                 is_from_typed: listed.is_typed(measure.from),
                 measure: Box::new(measure),
                 approval: None,
@@ -195,9 +195,13 @@ impl OfficialLists {
     }
 
     /// The actions that end the replaced measures. Their notes are stored before any approval exists.
-    async fn ends_of(&self, author: &SpiffeId, replaced: Vec<Replaced>) -> Result<Vec<CommandAction>, AppError> {
+    async fn ends_of(
+        &self,
+        author: &SpiffeId,
+        replaced: Vec<MeasureReplacement>,
+    ) -> Result<Vec<CommandAction>, AppError> {
         let (mut ends, mut notes) = (Vec::new(), Vec::new());
-        for Replaced { entry, wrong, by, ended } in replaced {
+        for MeasureReplacement { entry, wrong, by, ended } in replaced {
             let command_id = fresh::command_id()?;
             notes.push((wrong.clone(), Replacement { by, ended_by: command_id }));
             ends.push(CommandAction::EndMeasure { entry, measure: wrong, ended, command_id });

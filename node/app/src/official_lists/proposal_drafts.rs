@@ -15,7 +15,7 @@ use comity_core::{RecordKind, SpiffeId, Violations};
 use crate::error::AppError;
 use crate::official_lists::OfficialLists;
 use crate::official_lists::corrections::with_corrections;
-use crate::official_lists::drafted::{Drafted, GapDraft, GapDrafts};
+use crate::official_lists::drafted::{DraftedItem, GapDraft, GapDrafts};
 use crate::official_lists::gaps::SurveyResult;
 use crate::official_lists::notes::new_note;
 use crate::official_lists::open_drafts::{KIND, StoredDraft};
@@ -68,7 +68,7 @@ impl OfficialLists {
             bases.extend(amended.map(|it| (record.id, Base { entry: it.id.clone(), text: it.public_part })));
             joined.extend(joined_by_name(surveyed, &proposal).map(|note| (record.id, note)));
             let subject = if gap.entry.is_some() { proposal.subject.primary_name() } else { &gap.subject }.to_owned();
-            let (entry, what) = (gap.entry.clone(), Drafted::Proposal(record.id));
+            let (entry, what) = (gap.entry.clone(), DraftedItem::Proposal(record.id));
             done.drafts.push(GapDraft { gaps: ids, subject, entry, what });
             records.push(record);
         }

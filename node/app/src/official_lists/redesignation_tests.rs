@@ -16,7 +16,7 @@ use super::following_tests::{drafted, gaps};
 use crate::action::ApprovalRequest;
 use crate::approvals::batch_items::ItemQuery;
 use crate::approvals::link_tests::merge;
-use crate::official_lists::gap_drafts::Drafting;
+use crate::official_lists::gap_drafts::GapDraftOptions;
 use crate::test_node::{TestNode, operator};
 
 /// The same subject as record 70.
@@ -97,10 +97,14 @@ async fn a_further_sanction_or_another_programme_is_not_backdated() {
         change(&mut record);
         record.legal_basis = vec!["Executive Order 14312".into()];
         import(&node, &record).await;
-        assert!(drafted(&node, &[], Drafting::Replace(GivenParts::default())).await.incomplete[0].missing.from);
+        assert!(drafted(&node, &[], GapDraftOptions::Replace(GivenParts::default())).await.incomplete[0].missing.from);
 
         let from = "2026-07-01".parse().ok();
-        carry_out(&node, drafted(&node, &[], Drafting::Replace(GivenParts { from, ..Default::default() })).await).await;
+        carry_out(
+            &node,
+            drafted(&node, &[], GapDraftOptions::Replace(GivenParts { from, ..Default::default() })).await,
+        )
+        .await;
         follow_routine(&node).await;
         assert_eq!(measures(&node, &entry).pop().map(|it| it.from), from);
         assert_eq!(gaps(&node).await, []);
@@ -240,7 +244,7 @@ async fn a_measure_that_is_left_over_is_not_replaced_from_the_record_of_a_dismis
     import(&node, &stays).await;
     dismiss(&node, gaps(&node).await.iter().find(|gap| gap.kind == GapKind::DifferingMeasure).unwrap()).await;
     let given = GivenParts { from: "2026-07-01".parse().ok(), ..GivenParts::default() };
-    let done = drafted(&node, &[], Drafting::Replace(given)).await;
+    let done = drafted(&node, &[], GapDraftOptions::Replace(given)).await;
     assert!(done.drafts.is_empty());
     assert!(done.incomplete.is_empty());
 }
@@ -249,7 +253,7 @@ async fn a_measure_that_is_left_over_is_not_replaced_from_the_record_of_a_dismis
 async fn after_a_merger_a_measure_follows_its_own_record_off_the_list_and_back() {
     for (programme, stays, goes) in [("SYRIA", 0, 1), ("SYRIA", 1, 0), ("IRAN", 0, 1), ("IRAN", 1, 0)] {
         let (node, entry, records) = merged(programme).await;
-        assert_eq!(drafted(&node, &[], Drafting::Replace(GivenParts::default())).await.ambiguous, []);
+        assert_eq!(drafted(&node, &[], GapDraftOptions::Replace(GivenParts::default())).await.ambiguous, []);
         import(&node, &records[stays]).await;
 
         let table = node.official_lists.compare_measures(&operator()).await.unwrap();

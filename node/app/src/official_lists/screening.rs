@@ -17,7 +17,7 @@ use crate::official_lists::status::lists_that;
 
 /// The result of a screening.
 #[derive(Debug, Default)]
-pub struct Screened {
+pub struct ScreeningResult {
     /// The best first.
     pub hits: Vec<ScreenedHit>,
     /// How many listed people only their date of birth has excluded.
@@ -41,7 +41,7 @@ pub struct ScreenedHit {
 }
 
 /// By their positions in an index.
-type Listed = BTreeMap<usize, (SourceRecord, ListedSubject)>;
+type IndexedSubjects = BTreeMap<usize, (SourceRecord, ListedSubject)>;
 
 impl OfficialLists {
     /// What `comity screen` finds in the agreed list and in the newest file of each list that is not retired.
@@ -49,7 +49,7 @@ impl OfficialLists {
     /// # Errors
     /// The lists cannot be read.
     #[boxed]
-    pub async fn screen(&self, customer: Customer) -> Result<Screened, AppError> {
+    pub async fn screen(&self, customer: Customer) -> Result<ScreeningResult, AppError> {
         loop {
             let (joined, asked) = (self.joined().await?, customer.clone());
             let indexed = Arc::clone(&joined);
@@ -58,7 +58,7 @@ impl OfficialLists {
                 (indexed.agreed.index.leads(&asked, DEFAULT_MIN_SCORE), Vec::from_iter(imported))
             });
             let (in_agreed, in_imported) = leads.await.map_err(|error| InternalError::Stopped(error.to_string()))?;
-            let mut screened = Screened { left_out: joined.agreed.left_out(), ..Screened::default() };
+            let mut screened = ScreeningResult { left_out: joined.agreed.left_out(), ..ScreeningResult::default() };
             screened.add(&customer, &self.entries_at(&joined.agreed, in_agreed.subjects()).await?, in_agreed);
             for (list, leads) in joined.imported.iter().zip(in_imported) {
                 screened.add(&customer, &self.records_at(list, leads.subjects()).await?, leads);
@@ -72,8 +72,8 @@ impl OfficialLists {
         }
     }
 
-    async fn entries_at(&self, agreed: &AgreedNames, positions: Vec<usize>) -> Result<Listed, AppError> {
-        let mut listed = Listed::new();
+    async fn entries_at(&self, agreed: &AgreedNames, positions: Vec<usize>) -> Result<IndexedSubjects, AppError> {
+        let mut listed = IndexedSubjects::new();
         for at in positions {
             if let Some((entry, _)) = agreed.indexed.get(at)
                 && !matches!(entry.status, EntryStatus::Merged { .. })
@@ -86,8 +86,8 @@ impl OfficialLists {
         Ok(listed)
     }
 
-    async fn records_at(&self, imported: &ImportedList, positions: Vec<usize>) -> Result<Listed, AppError> {
-        let (mut listed, lists, now) = (Listed::new(), self.store.official_lists(), comity_system::now());
+    async fn records_at(&self, imported: &ImportedList, positions: Vec<usize>) -> Result<IndexedSubjects, AppError> {
+        let (mut listed, lists, now) = (IndexedSubjects::new(), self.store.official_lists(), comity_system::now());
         let retired = self.retired().await?;
         for at in positions {
             if let Some(profile) = imported.profiles.get(at)
@@ -106,8 +106,8 @@ impl OfficialLists {
     }
 }
 
-impl Screened {
-    fn add(&mut self, customer: &Customer, listed: &Listed, leads: Leads) {
+impl ScreeningResult {
+    fn add(&mut self, customer: &Customer, listed: &IndexedSubjects, leads: Leads) {
         let finding = leads.finding(customer, |at| listed.get(&at).map(|(_, subject)| subject));
         self.not_checked = self.not_checked.or(finding.not_checked);
         self.namesakes += finding.namesakes.len();

@@ -13,7 +13,7 @@ use comity_names::{Fit, Found, KeptPairs, NameSearch};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::official_lists::OfficialLists;
-use crate::official_lists::kept::Joined;
+use crate::official_lists::kept::JoinedSubjects;
 use crate::personal_data::reading::PersonalDataHit;
 
 /// The most candidates of one answer.
@@ -124,7 +124,7 @@ impl OfficialLists {
 
     async fn with_pairs<T: Send + 'static>(
         &self,
-        work: impl FnOnce(&mut KeptPairs, &Joined) -> T + Send + 'static,
+        work: impl FnOnce(&mut KeptPairs, &JoinedSubjects) -> T + Send + 'static,
     ) -> Result<T, AppError> {
         // The lock comes first, so that a call that has waited for it does not bring older lists.
         let mut pairs = Arc::clone(&self.pairs).lock_owned().await;
@@ -192,7 +192,7 @@ impl OfficialLists {
 }
 
 impl MatchedSubject {
-    fn at(subjects: &Joined, at: usize) -> Option<Self> {
+    fn at(subjects: &JoinedSubjects, at: usize) -> Option<Self> {
         let (is_in_scope, because) = subjects.standing.get(&at).map(|(is_in, why)| (*is_in, why.to_string())).unzip();
         Some(Self { group: subjects.groups.all().get(at)?.clone(), because, is_in_scope: is_in_scope == Some(true) })
     }

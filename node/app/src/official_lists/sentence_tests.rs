@@ -9,8 +9,8 @@ use super::every_change_tests::{
     text_of, whole_record,
 };
 use super::following_tests::{drafted, gaps};
-use crate::official_lists::drafted::Drafted;
-use crate::official_lists::gap_drafts::Drafting;
+use crate::official_lists::drafted::DraftedItem;
+use crate::official_lists::gap_drafts::GapDraftOptions;
 use crate::test_node::operator;
 
 /// A record that refers to no other record, since the node would lack that.
@@ -20,8 +20,8 @@ fn own_record() -> Designation {
     record
 }
 
-fn by_filter() -> Drafting {
-    Drafting::Together { marking: Some(official()), given: GivenParts::default() }
+fn by_filter() -> GapDraftOptions {
+    GapDraftOptions::Together { marking: Some(official()), given: GivenParts::default() }
 }
 
 #[tokio::test]
@@ -86,7 +86,7 @@ async fn whoever_approves_a_draft_is_told_that_its_record_has_changed_since() {
     let first = record.clone();
     record.subject.nationalities.push("LB".parse().unwrap());
     import(&node, &record).await;
-    let Drafted::Proposal(draft) = drafted(&node, &[], by_filter()).await.drafts[0].what else { panic!() };
+    let DraftedItem::Proposal(draft) = drafted(&node, &[], by_filter()).await.drafts[0].what else { panic!() };
     let asked = node.ballots.requests.request_tabling(&operator(), draft, None, None).await.unwrap();
     let id = node.approvals.ask(asked).await.unwrap().approval.id;
     let changed = CautionCode::SourceChanged { records: vec![record.record.to_string()] };

@@ -18,7 +18,7 @@ use crate::agreed_list::names::AgreedNames;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::official_lists::OfficialLists;
-use crate::official_lists::kept::{ImportedList, Joined};
+use crate::official_lists::kept::{ImportedList, JoinedSubjects};
 use crate::official_lists::status::{ListStatus, lists_that};
 
 /// Records that are read at a time.
@@ -138,14 +138,14 @@ impl OfficialLists {
 
     /// Joins the records of all lists to subjects, unless nothing has changed.
     #[boxed]
-    pub(super) async fn joined(&self) -> Result<Arc<Joined>, AppError> {
+    pub(super) async fn joined(&self) -> Result<Arc<JoinedSubjects>, AppError> {
         // A separate task goes on if this caller gives up.
         let lists = self.clone();
         let joined = tokio::spawn(async move { lists.renew_joined().await }).await;
         joined.map_err(|error| InternalError::Stopped(error.to_string()))?
     }
 
-    async fn renew_joined(&self) -> Result<Arc<Joined>, AppError> {
+    async fn renew_joined(&self) -> Result<Arc<JoinedSubjects>, AppError> {
         let mut kept = self.kept.lock().await;
         // INVARIANT: the versions are read before the data, so a change in between is seen by the next call.
         let judged = self.store.notes().last_position(&[NoteKind::Match, NoteKind::Scope]).await;
@@ -154,7 +154,7 @@ impl OfficialLists {
         let (mut current, now) =
             (kept.as_ref().map(|old| old.imported.clone()).unwrap_or_default(), comity_system::now());
         current.retain(|list| list.is_current(&snapshots, now));
-        let has_lists = |old: &Joined| current.len() == snapshots.len() && current.len() == old.imported.len();
+        let has_lists = |old: &JoinedSubjects| current.len() == snapshots.len() && current.len() == old.imported.len();
         let outdated =
             kept.take_if(|old| old.judged != judged || !has_lists(old) || !Arc::ptr_eq(&old.agreed, &agreed));
         if let Some(current) = &*kept {
@@ -175,7 +175,7 @@ impl OfficialLists {
             None => Default::default(),
         };
         let groups = Arc::new(join(&imported, profiles_of(&agreed), agreed.for_survivors(decisions.clone())).await?);
-        let joined = tokio::task::spawn_blocking(move || Joined {
+        let joined = tokio::task::spawn_blocking(move || JoinedSubjects {
             standing: standing(&scope, &groups),
             imported,
             agreed,

@@ -8,7 +8,7 @@ use comity_testkit::wait_until;
 use serde_json::json;
 use tokio_util::sync::CancellationToken;
 
-use crate::official_lists::gap_drafts::Drafting;
+use crate::official_lists::gap_drafts::GapDraftOptions;
 use crate::official_lists::gap_report::GapReport;
 use crate::official_lists::gaps::GapFilter;
 use crate::official_lists::{ImportOptions, ListImport};
@@ -77,7 +77,7 @@ async fn a_subject_in_the_scope_is_a_gap_until_it_is_dismissed() {
 async fn a_gap_gets_only_one_draft() {
     let node = node_with_a_gap().await;
     let (author, filter) = (operator(), missing_entries());
-    let drafting = Drafting::Singly(Marking::originator_only(Tier::Restricted));
+    let drafting = GapDraftOptions::Singly(Marking::originator_only(Tier::Restricted));
     let first = node.official_lists.draft_gaps(&author.clone().into(), &filter, &drafting).await.unwrap();
     assert_eq!((first.drafts.len(), first.drafted_before), (1, 0));
     let second = node.official_lists.draft_gaps(&author.clone().into(), &filter, &drafting).await.unwrap();
@@ -173,12 +173,12 @@ async fn an_import_is_read_without_a_search_and_the_other_lists_are_not_read_aga
 #[tokio::test]
 async fn the_gap_of_an_erased_draft_is_dismissed_until_somebody_reopens_it() {
     let (node, author, filter) = (node_with_a_gap().await, operator(), missing_entries());
-    let drafting = Drafting::Singly(Marking::originator_only(Tier::Restricted));
+    let drafting = GapDraftOptions::Singly(Marking::originator_only(Tier::Restricted));
     let draft =
         async || node.official_lists.draft_gaps(&author.clone().into(), &filter, &drafting).await.unwrap().drafts;
     for _ in 0..2 {
         let drafted = draft().await.remove(0);
-        let crate::Drafted::Proposal(id) = drafted.what else { panic!("{drafted:?}") };
+        let crate::DraftedItem::Proposal(id) = drafted.what else { panic!("{drafted:?}") };
         node.erase(id).await;
         assert!(draft().await.is_empty());
         let dismissed = node.official_lists.dismissed_gaps(&author).await.unwrap();
@@ -198,9 +198,9 @@ async fn an_erased_secret_draft_dismisses_its_gap_only_for_those_who_are_cleared
     let people = br#"{"default": {"tier": "secret"}, "people": {"trainee": {"tier": "restricted"}}}"#;
     node.approve(node.policies.request_table_of_people(&policy_officer(), people, None).await.unwrap()).await;
     let draft = async |author: &comity_core::SpiffeId, tier| {
-        let drafting = Drafting::Singly(Marking::originator_only(tier));
+        let drafting = GapDraftOptions::Singly(Marking::originator_only(tier));
         let done = node.official_lists.draft_gaps(&author.clone().into(), &missing_entries(), &drafting).await.unwrap();
-        let crate::Drafted::Proposal(id) = done.drafts[0].what else { panic!("{done:?}") };
+        let crate::DraftedItem::Proposal(id) = done.drafts[0].what else { panic!("{done:?}") };
         id
     };
     let seen_by = async |person: &comity_core::SpiffeId| {

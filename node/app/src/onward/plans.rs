@@ -8,7 +8,7 @@ use comity_store::records::{NewRecord, NewShare, Onward, StoredRecord, StoredSha
 
 use crate::error::{AppError, InternalError};
 use crate::onward::{GrantRecord, OnwardReleases};
-use crate::plan::{ActionObstacle, PlanContext, Planned};
+use crate::plan::{ActionObstacle, PlanContext, PlanResult};
 use crate::policies::terms::share_of;
 use crate::records::sharing::plans::RecordPlan;
 
@@ -20,7 +20,7 @@ impl OnwardReleases {
         grant: &Grant,
         released: VersionId,
         GrantRecord { id, version, salts }: GrantRecord,
-    ) -> Planned<RecordPlan> {
+    ) -> PlanResult<RecordPlan> {
         let is_stored = self.store.records().get(id).await.map_err(InternalError::Store)?.is_some();
         if is_stored && occasion.is_open() {
             return Ok(RecordPlan::Nothing);
@@ -59,7 +59,7 @@ impl OnwardReleases {
         grant: &Grant,
         id: RecordId,
         row: &StoredRecord,
-    ) -> Planned<NewShare> {
+    ) -> PlanResult<NewShare> {
         let onward = Some(Onward { grant: id, purpose: grant.purpose.clone() });
         let share = NewShare {
             records: vec![(row.id, row.version)],

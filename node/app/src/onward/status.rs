@@ -13,7 +13,7 @@ use crate::records::view::RecordView;
 use crate::records::{Position, ensure_not_taken_back};
 
 /// The content of a record, with its place in lists.
-struct Listed<Body> {
+struct ListedContent<Body> {
     id: RecordId,
     place: RecordPosition,
     body: Body,
@@ -29,9 +29,9 @@ impl OnwardReleases {
     pub async fn onward_releases(&self, person: &SpiffeId) -> Result<Vec<OnwardView>, AppError> {
         let now = comity_system::now();
         let mut grants = Vec::new();
-        for Listed { id, place, body } in self.all(person, RecordKind::Grant).await? {
+        for ListedContent { id, place, body } in self.all(person, RecordKind::Grant).await? {
             if let ReadBody::Grant(body) = body {
-                grants.push(Listed { id, place, body });
+                grants.push(ListedContent { id, place, body });
             }
         }
         // The newest answer to a request counts.
@@ -42,9 +42,9 @@ impl OnwardReleases {
             }
         }
         let mut views = Vec::new();
-        for Listed { id, place, body } in self.all(person, RecordKind::Request).await? {
+        for ListedContent { id, place, body } in self.all(person, RecordKind::Request).await? {
             if let ReadBody::Request(body) = body {
-                views.push(view_of_request(Listed { id, place, body }, answers.get(&id).copied(), now));
+                views.push(view_of_request(ListedContent { id, place, body }, answers.get(&id).copied(), now));
             }
         }
         let unasked = grants.iter().filter(|grant| grant.body.request.is_none());
@@ -81,7 +81,7 @@ impl OnwardReleases {
     }
 
     /// Every record of a kind whose content a person may see.
-    async fn all(&self, person: &SpiffeId, kind: RecordKind) -> Result<Vec<Listed<ReadBody>>, AppError> {
+    async fn all(&self, person: &SpiffeId, kind: RecordKind) -> Result<Vec<ListedContent<ReadBody>>, AppError> {
         let mut all = Vec::new();
         for start in [Position::OWN, Position::RECEIVED] {
             for record in self.record_reader.all_of(person, kind, &|_| true, start).await? {
@@ -90,7 +90,7 @@ impl OnwardReleases {
                     RecordView::Received(copy) => (true, Reverse(copy.position)),
                 };
                 if let Some(body) = record.body() {
-                    all.push(Listed { id: record.id(), place, body });
+                    all.push(ListedContent { id: record.id(), place, body });
                 }
             }
         }
@@ -98,7 +98,11 @@ impl OnwardReleases {
     }
 }
 
-fn view_of_request(request: Listed<Request>, answer: Option<&Listed<Grant>>, now: Timestamp) -> OnwardView {
+fn view_of_request(
+    request: ListedContent<Request>,
+    answer: Option<&ListedContent<Grant>>,
+    now: Timestamp,
+) -> OnwardView {
     let open = OnwardView {
         request: Some(request.id),
         grant: None,
@@ -127,7 +131,7 @@ fn view_of_request(request: Listed<Request>, answer: Option<&Listed<Grant>>, now
     }
 }
 
-fn view_of_grant(grant: &Listed<Grant>, now: Timestamp) -> OnwardView {
+fn view_of_grant(grant: &ListedContent<Grant>, now: Timestamp) -> OnwardView {
     let body = &grant.body;
     OnwardView {
         request: None,

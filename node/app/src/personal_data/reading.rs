@@ -64,7 +64,7 @@ struct Text {
 }
 
 /// A candidate after the comparison. Its holding has no field if it lacks the name.
-pub(crate) struct Compared {
+pub(crate) struct ComparedCandidate {
     holding: PersonalDataHit,
     /// If the name is that of its subject.
     pub(super) subject: Option<(LinkTarget, Fit)>,
@@ -75,7 +75,7 @@ pub(crate) struct Compared {
 /// Takes candidates to the thread that compares them.
 pub(crate) struct Candidates {
     sender: mpsc::Sender<Candidate>,
-    compared: JoinHandle<Vec<Compared>>,
+    compared: JoinHandle<Vec<ComparedCandidate>>,
 }
 
 impl PersonalDataHit {
@@ -141,7 +141,7 @@ impl Candidate {
     }
 
     /// `None` if it neither has the name nor mentions an id.
-    fn compare(self, mut search: Option<&mut ProseSearch>) -> Option<Compared> {
+    fn compare(self, mut search: Option<&mut ProseSearch>) -> Option<ComparedCandidate> {
         let mut holding = self.holding;
         let mut seen = BTreeSet::new();
         let mut fit_of_subject = None;
@@ -165,11 +165,11 @@ impl Candidate {
         // Its own id says nothing new of one that has the name.
         mentions.retain(|(id, _)| *id != holding.id || holding.fields.is_empty());
         let is_wanted = !holding.fields.is_empty() || !mentions.is_empty();
-        is_wanted.then(|| Compared { holding, subject: self.target.zip(fit_of_subject), mentions })
+        is_wanted.then(|| ComparedCandidate { holding, subject: self.target.zip(fit_of_subject), mentions })
     }
 }
 
-impl Compared {
+impl ComparedCandidate {
     /// Its holding, if it has the name or mentions an id that has a fit.
     pub(crate) fn into_holding(self, fit_of: impl Fn(&str) -> Option<Fit>) -> Option<PersonalDataHit> {
         let mut holding = self.holding;
@@ -203,7 +203,7 @@ impl Candidates {
         self.sender.send(candidate).await.map_err(|error| InternalError::Stopped(error.to_string()))
     }
 
-    pub(crate) async fn finish(self) -> Result<Vec<Compared>, InternalError> {
+    pub(crate) async fn finish(self) -> Result<Vec<ComparedCandidate>, InternalError> {
         drop(self.sender);
         self.compared.await.map_err(|error| InternalError::Stopped(error.to_string()))
     }

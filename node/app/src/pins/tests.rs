@@ -4,7 +4,7 @@ use comity_core::Role;
 use comity_core::messages::warning::Warning;
 
 use super::*;
-use crate::approvals::view::Decided;
+use crate::approvals::view::ApproverDecision;
 use crate::test_node::{TestNode, approver, operator};
 
 const OFFICER: Hex32 = Hex32([1; 32]);
@@ -36,7 +36,7 @@ async fn request(node: &TestNode, pins: &Pins) -> Result<String, Reason> {
 }
 
 async fn approve(node: &TestNode, id: &str, key: Hex32) -> Result<(), Reason> {
-    let decided = node.approvals.decide_as_seen((&approver(), key), id, Decided::Yes(None), None).await;
+    let decided = node.approvals.decide_as_seen((&approver(), key), id, ApproverDecision::Yes(None), None).await;
     decided.map(drop).map_err(|error| error.reason())
 }
 

@@ -15,7 +15,7 @@ use crate::restored;
 
 /// The purpose for which situations are read, which decides how much is loaded.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Reading {
+pub(crate) enum InputsPurpose {
     ForPeople,
     /// For the sender of pages. What an active party holds is read only where a pause or a loss makes that matter.
     ForPage {
@@ -24,7 +24,7 @@ pub(crate) enum Reading {
     },
 }
 
-impl Reading {
+impl InputsPurpose {
     /// Reads situations for items that are about to get new sequence numbers.
     pub(crate) const NEW_ITEMS: Self = Self::ForPage { asked_after: None };
 }
@@ -35,7 +35,7 @@ impl Policies {
         &self,
         party: &Party,
         candidates: &[DeliveryCandidate],
-        reading: Reading,
+        reading: InputsPurpose,
     ) -> Result<Vec<DeliveryInputs>, AppError> {
         if candidates.is_empty() {
             return Ok(Vec::new());
@@ -57,11 +57,11 @@ impl Policies {
         let needs_last_item = |candidate: &&DeliveryCandidate| {
             let pauses = pauses_of(candidate.record);
             let is_paused = pauses.by_restore || pauses.freezing().is_some();
-            !is_active || reading == Reading::ForPeople || is_paused || candidate.reported.is_some()
+            !is_active || reading == InputsPurpose::ForPeople || is_paused || candidate.reported.is_some()
         };
         let wanted = candidates.iter().filter(needs_last_item).map(|candidate| candidate.record).collect();
         let mut last_items = outbox.last_items(party.member, &wanted).await.map_err(InternalError::Store)?;
-        if let Reading::ForPage { asked_after: Some(number) } = reading {
+        if let InputsPurpose::ForPage { asked_after: Some(number) } = reading {
             last_items.retain(|_, item| item.number <= number);
         }
         let situations = candidates.iter().map(|candidate| {
@@ -90,7 +90,7 @@ impl Policies {
         records: &[RecordId],
     ) -> Result<Vec<(DeliveryCandidate, DeliveryInputs)>, AppError> {
         let candidates = self.store.outbox().candidates(party.member, records).await.map_err(InternalError::Store)?;
-        let situations = self.situations(party, &candidates, Reading::ForPeople).await?;
+        let situations = self.situations(party, &candidates, InputsPurpose::ForPeople).await?;
         Ok(candidates.into_iter().zip(situations).collect())
     }
 
@@ -110,9 +110,9 @@ impl Policies {
         &self,
         party: MemberId,
         records: &BTreeSet<RecordId>,
-        reading: Reading,
+        reading: InputsPurpose,
     ) -> Result<BTreeSet<RecordId>, AppError> {
-        if reading == Reading::ForPeople
+        if reading == InputsPurpose::ForPeople
             && let Some(restored) = restored::last(&self.store).await?
             && self.resume_point(party).await?.is_none_or(|point| point.incarnation < restored.incarnation)
         {

@@ -11,7 +11,7 @@ use comity_core::{RecordId, RecordKind, SpiffeId, Timestamp};
 use comity_store::sharing::outbox::{PartyPosition, Restored};
 use serde_json::json;
 
-use crate::Decided;
+use crate::ApproverDecision;
 use crate::approvals::view::ApprovalView;
 use crate::recalls::take_back_tests::{COPY, Partner, decide_on_germany, node, request_policy, share, shared, tasks};
 use crate::test_node::{TestNode, approver, operator, person, policy, policy_officer};
@@ -135,7 +135,7 @@ async fn a_gain_at_the_end_of_a_rule_pauses_the_share_if_its_condition_is_hidden
     let low = person("approver", "low");
     let view = ask_embargo(&node, &low).await;
     assert_eq!(view.warnings.cautions, []);
-    node.approvals.decide(&low, &view.approval.id, Decided::Yes(None)).await.unwrap();
+    node.approvals.decide(&low, &view.approval.id, ApproverDecision::Yes(None)).await.unwrap();
     let explained = node.policies.explain_release(&policy_officer(), record, party).await.unwrap();
     assert_eq!(explained.missing[0], Obstacle::UnseenCondition { party });
     assert_eq!(tasks(&node, &operator(), TASK).await, [], "the pause keeps nothing back yet");
@@ -150,7 +150,7 @@ async fn every_approval_that_gives_says_what_leaves_when_a_rule_ends() {
     let node = node().await;
     let record = tape(&node).await;
     let embargo = ask_embargo(&node, &approver()).await.approval.id;
-    node.approvals.decide(&approver(), &embargo, Decided::Yes(None)).await.unwrap();
+    node.approvals.decide(&approver(), &embargo, ApproverDecision::Yes(None)).await.unwrap();
     let author = operator();
     let share_until = async |until| {
         node.records.sharing.request_share(&author, vec![(record, None)], vec![member("DE")], until).await

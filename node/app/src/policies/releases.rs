@@ -19,14 +19,14 @@ use crate::error::{AppError, InternalError};
 use crate::policies::Policies;
 use crate::policies::change_cautions::ChangeCautions;
 use crate::policies::deliveries::times_of_change;
-use crate::policies::delivery_inputs::Reading;
+use crate::policies::delivery_inputs::InputsPurpose;
 
 /// The most denials that are explained.
 const EXPLAINED_MAX: usize = 20;
 
 /// What an action does to shares.
 #[derive(Debug, Clone, Copy)]
-pub(crate) enum Proposed<'a> {
+pub(crate) enum ProposedChange<'a> {
     /// A share or a grant on these terms.
     Share(Share),
     /// A new version for the present shares. Without a document, it has the links and the format of the present one.
@@ -66,7 +66,7 @@ impl Policies {
         reader: &SpiffeId,
         parties: &[MemberId],
         records: &[RecordId],
-        proposed: Proposed<'_>,
+        proposed: ProposedChange<'_>,
         inactive: Inactive,
     ) -> Result<Vec<ReleasePreview>, AppError> {
         let mut reached = Vec::new();
@@ -100,7 +100,7 @@ impl Policies {
         &self,
         parties: &[MemberId],
         records: &[RecordId],
-        proposed: Proposed<'_>,
+        proposed: ProposedChange<'_>,
     ) -> Result<Vec<CautionCode>, AppError> {
         let mut later = ChangeCautions::default();
         for party in parties.iter().filter_map(|party| self.members.party(*party)) {
@@ -121,20 +121,20 @@ impl Policies {
         &self,
         party: &Party,
         records: &[RecordId],
-        proposed: Proposed<'_>,
+        proposed: ProposedChange<'_>,
     ) -> Result<Vec<(DeliveryCandidate, DeliveryInputs)>, AppError> {
         let candidates = self.store.outbox().candidates(party.member, records).await;
         let mut candidates = candidates.map_err(InternalError::Store)?;
-        if let Proposed::Revision(Some(document)) = proposed {
+        if let ProposedChange::Revision(Some(document)) = proposed {
             for candidate in &mut candidates {
                 candidate.links = document.links().to_vec();
                 candidate.document_version = document.version();
             }
         }
-        let situations = self.situations(party, &candidates, Reading::ForPeople).await?;
+        let situations = self.situations(party, &candidates, InputsPurpose::ForPeople).await?;
         let situations = situations.into_iter().map(|situation| match proposed {
-            Proposed::Share(terms) => situation.shared_on(terms),
-            Proposed::Revision(_) => situation.revised(),
+            ProposedChange::Share(terms) => situation.shared_on(terms),
+            ProposedChange::Revision(_) => situation.revised(),
         });
         Ok(candidates.into_iter().zip(situations).collect())
     }
@@ -226,7 +226,7 @@ impl Policies {
         document: Option<&Document>,
     ) -> Result<Option<NoAccess>, AppError> {
         let Some(party) = self.members.party(party) else { return Ok(None) };
-        let found = self.situations_after(&party, &[record], Proposed::Revision(document)).await?.pop();
+        let found = self.situations_after(&party, &[record], ProposedChange::Revision(document)).await?.pop();
         Ok(found.and_then(|(_, situation)| situation.pause_against_change()))
     }
 }

@@ -7,7 +7,7 @@ use comity_core::messages::warning::Warning;
 use comity_core::testing::member;
 
 use crate::action::ApprovalRequest;
-use crate::approvals::view::Decided;
+use crate::approvals::view::ApproverDecision;
 use crate::error::AppError;
 use crate::test_node::{TestNode, approver, operator, person, policy, policy_officer};
 
@@ -84,7 +84,7 @@ async fn if_one_policy_has_changed_since_none_is_applied() {
 async fn a_client_that_cannot_show_the_preview_cannot_approve() {
     let node = TestNode::new().await;
     let id = node.approvals.ask(ask(&node, "CA,DE", READ).await.unwrap()).await.unwrap().approval.id;
-    let refused = node.approvals.decide(&approver(), &id, Decided::Yes(None)).await;
+    let refused = node.approvals.decide(&approver(), &id, ApproverDecision::Yes(None)).await;
     assert!(matches!(refused, Err(AppError::Precondition { reason: Reason::ApprovalIsASet, .. })), "{refused:?}");
     assert_eq!(versions(&node).await, "");
     node.approve_with(&id, Default::default()).await.unwrap();

@@ -1,7 +1,7 @@
 use comity_core::messages::reason::Reason;
 use comity_core::testing::member;
 
-use crate::approvals::view::Decided;
+use crate::approvals::view::ApproverDecision;
 use crate::error::AppError;
 use crate::test_node::{TestNode, approver, operator, person, policy, policy_officer};
 
@@ -78,7 +78,7 @@ async fn a_change_of_an_older_version_is_refused_when_it_is_asked_for_and_when_i
         let late = node.approvals.approval(&approver(), &late.approval.id).await.unwrap();
         let details = node.approvals.approval_details(&approver(), &late, 1).await.unwrap();
         assert!(!details.details.changed_since.is_empty());
-        let refused = node.approvals.decide(&approver(), &late.approval.id, Decided::Yes(None)).await;
+        let refused = node.approvals.decide(&approver(), &late.approval.id, ApproverDecision::Yes(None)).await;
         assert!(matches!(refused, Err(AppError::Conflict { reason: Reason::VersionChanged, .. })), "{refused:?}");
         node.approve(ask(is_people, false, 1).await.unwrap()).await;
     }

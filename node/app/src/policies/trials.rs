@@ -35,7 +35,7 @@ pub struct Simulation {
     /// Of how many that it holds it would see less. A party that is not active keeps them until its readmission.
     pub lost: u64,
     /// The first changes.
-    pub changes: Vec<Simulated>,
+    pub changes: Vec<SimulatedRecord>,
     /// How many further changes there are.
     pub unnamed: u64,
     pub cautions: ChangeCautions,
@@ -43,7 +43,7 @@ pub struct Simulation {
 
 /// A record whose decision would change.
 #[derive(Debug, Clone)]
-pub struct Simulated {
+pub struct SimulatedRecord {
     pub record: RecordId,
     /// Its marking, as a banner line.
     pub banner: String,
@@ -217,7 +217,7 @@ impl Policies {
             }
             let because = self.permission(new, party, candidate, situation, at).1.because;
             let banner = candidate.marking.to_string();
-            simulation.changes.push(Simulated { record: candidate.record, banner, before, after, because });
+            simulation.changes.push(SimulatedRecord { record: candidate.record, banner, before, after, because });
         }
     }
 }

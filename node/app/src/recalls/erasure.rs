@@ -19,7 +19,7 @@ use crate::action::ApprovalRequest;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::personal_data::reading::Candidates;
-use crate::plan::{ActionObstacle, PlanContext, Planned};
+use crate::plan::{ActionObstacle, PlanContext, PlanResult};
 use crate::recalls::uses::UsesFor;
 use crate::recalls::{Recalls, answer_statement};
 use crate::restored;
@@ -136,7 +136,7 @@ impl Recalls {
     }
 
     /// A person is told only of the uses that they may know, and the decision is made with all.
-    pub(super) async fn plan_erasure(&self, occasion: PlanContext<'_>, erasure: &Erasure) -> Planned<()> {
+    pub(super) async fn plan_erasure(&self, occasion: PlanContext<'_>, erasure: &Erasure) -> PlanResult<()> {
         let row = self.store.records().get(erasure.record).await.map_err(InternalError::Store)?;
         // It is erased already.
         let Some(row) = row else { return Ok(()) };

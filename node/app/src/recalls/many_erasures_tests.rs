@@ -5,7 +5,7 @@ use comity_core::testing::member;
 use comity_core::values::code::Code as _;
 
 use super::*;
-use crate::Decided;
+use crate::ApproverDecision;
 use crate::onward::NewGrant;
 use crate::recalls::take_back_tests::{Partner, node, shared, tasks};
 use crate::test_node::{TestNode, approver, operator, proposal};
@@ -19,7 +19,7 @@ async fn ask(node: &TestNode, records: &[RecordId]) -> Result<String, AppError> 
 
 /// Returns the records that are erased, that wait, and that are stopped.
 async fn approve(node: &TestNode, id: &str) -> [Vec<RecordId>; 3] {
-    let done = node.approvals.decide(&approver(), id, Decided::Yes(None)).await.unwrap();
+    let done = node.approvals.decide(&approver(), id, ApproverDecision::Yes(None)).await.unwrap();
     let outcome = done.approval.outcome.and_then(|outcome| Outcome::from_raw(&outcome.code?));
     let Some(Outcome::ErasuresBegun { erased, waiting, stopped, .. }) = outcome else { panic!("{outcome:?}") };
     [erased, waiting, stopped]

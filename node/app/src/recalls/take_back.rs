@@ -16,7 +16,7 @@ use crate::restored;
 
 /// Which records are to be taken back.
 #[derive(Debug, Clone)]
-pub enum Chosen {
+pub enum TakeBackSelection {
     /// All that the party has or may get, as far as the requester is cleared for them.
     All,
     /// These, each of which the party must have or be able to get.
@@ -33,12 +33,12 @@ impl Recalls {
         &self,
         author: &SpiffeId,
         party: MemberId,
-        chosen: Chosen,
+        chosen: TakeBackSelection,
     ) -> Result<ApprovalRequest, AppError> {
         self.members.ensure_in_roster(party, "party")?;
         let take_back = match chosen {
-            Chosen::All => TakeBack { party, records: self.all_with(author, party).await?, is_all: true },
-            Chosen::Records(records) => {
+            TakeBackSelection::All => TakeBack { party, records: self.all_with(author, party).await?, is_all: true },
+            TakeBackSelection::Records(records) => {
                 self.ensure_all_with(author, party, &records).await?;
                 TakeBack { party, records, is_all: false }
             }

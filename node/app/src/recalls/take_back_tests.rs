@@ -18,12 +18,12 @@ use comity_core::{RecordId, RecordKind, SpiffeId};
 use comity_store::sharing::outbox::{HeldDecisions, HeldRecord, PartyAccess};
 use serde_json::json;
 
-use crate::Decided;
+use crate::ApproverDecision;
 use crate::action::ApprovalRequest;
 use crate::approvals::link_tests::adopt;
 use crate::error::AppError;
 use crate::onward::NewGrant;
-use crate::recalls::take_back::Chosen;
+use crate::recalls::take_back::TakeBackSelection;
 use crate::records::reading::shown::Origin;
 use crate::tasks::TaskFilter;
 use crate::test_node::{TestNode, approver, operator, person, policy, policy_officer, proposal};
@@ -110,7 +110,7 @@ pub(crate) async fn decide_on_germany(node: &TestNode, verb: &str) {
 
 pub(crate) async fn request_taking_back(node: &TestNode, records: &[RecordId]) -> Result<ApprovalRequest, AppError> {
     node.recalls
-        .request_taking_back(&operator(), member("DE"), Chosen::Records(records.iter().copied().collect()))
+        .request_taking_back(&operator(), member("DE"), TakeBackSelection::Records(records.iter().copied().collect()))
         .await
 }
 
@@ -186,10 +186,10 @@ async fn all_is_fixed_at_the_request_and_covers_what_both_people_are_cleared_for
         shared(&node, "confidential").await;
         germany.fetch().await;
         assert_eq!(germany.holds(&person("operator", "low")).await, [(open, Acknowledged)]);
-        let asked = node.recalls.request_taking_back(&author, member("DE"), Chosen::All).await.unwrap();
+        let asked = node.recalls.request_taking_back(&author, member("DE"), TakeBackSelection::All).await.unwrap();
         let id = node.approvals.ask(asked).await.unwrap().approval.id;
         let later = shared(&node, "restricted").await;
-        let decided = crate::approvals::view::Decided::Yes(None);
+        let decided = crate::approvals::view::ApproverDecision::Yes(None);
         node.approvals.decide(&decider, &id, decided).await.unwrap();
         assert_eq!(germany.fetch().await, [(open, RETRACTION), (later, COPY)].into());
         assert_eq!(node.approvals.approval(&approver(), &id).await.unwrap().action.records(), [open]);
@@ -331,7 +331,7 @@ async fn a_policy_passes_the_condition_of_hidden_evidence_only_once_that_is_shar
     {
         let id = node.approvals.ask(request_policy(&node, "DE", actions).await).await.unwrap().approval.id;
         assert_eq!(node.approvals.approval(&low, &id).await.unwrap().with_conditions().count(), 0);
-        node.approvals.decide(&low, &id, Decided::Yes(None)).await.unwrap();
+        node.approvals.decide(&low, &id, ApproverDecision::Yes(None)).await.unwrap();
         assert_eq!(released().await, expected);
     }
     let explained = node.policies.explain_release(&policy_officer(), tape, party).await.unwrap();
@@ -343,7 +343,7 @@ async fn a_policy_passes_the_condition_of_hidden_evidence_only_once_that_is_shar
         node.records.sharing.request_share(&operator(), vec![(tape, None), (other, None)], vec![party], None).await;
     let failing = node.approvals.ask(both.unwrap()).await.unwrap().approval.id;
     node.edit(other, &proposal("Another title")).await;
-    node.approvals.decide(&approver(), &failing, Decided::Yes(None)).await.unwrap_err();
+    node.approvals.decide(&approver(), &failing, ApproverDecision::Yes(None)).await.unwrap_err();
     node.store.outbox().enqueue(party, tape).await.unwrap();
     assert_eq!(released().await, ReleaseLevel::Discover);
 
@@ -380,7 +380,7 @@ async fn taking_all_back_names_the_lost_records_that_stay() {
         released_at: comity_system::now(),
     };
     node.store.outbox().note_held(party, vec![lost], HeldDecisions::default(), comity_system::now()).await.unwrap();
-    let ask = async || node.recalls.request_taking_back(&operator(), party, Chosen::All).await;
+    let ask = async || node.recalls.request_taking_back(&operator(), party, TakeBackSelection::All).await;
     assert!(ask().await.is_err_and(|refusal| refusal.to_string().contains("has lost")));
 
     shared(&node, "restricted").await;

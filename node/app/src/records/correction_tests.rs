@@ -14,7 +14,7 @@ use comity_core::{MemberId, RecordId, RecordKind, SpiffeId, VersionId};
 use comity_store::sharing::outbox::{PartyPosition, Restored};
 use serde_json::{Value, json};
 
-use crate::Decided;
+use crate::ApproverDecision;
 use crate::action::ApprovalRequest;
 use crate::error::AppError;
 use crate::onward::NewGrant;
@@ -35,7 +35,7 @@ async fn waiting(node: &TestNode, record: RecordId) -> String {
 }
 
 async fn approve(node: &TestNode, id: &str) -> Result<(), AppError> {
-    node.approvals.decide(&approver(), id, Decided::Yes(None)).await.map(drop)
+    node.approvals.decide(&approver(), id, ApproverDecision::Yes(None)).await.map(drop)
 }
 
 async fn details(node: &TestNode, reader: &SpiffeId, id: &str) -> Details {
@@ -101,7 +101,7 @@ async fn a_proposal_is_not_tabled_while_its_correction_waits() {
         "{cautions:?}"
     );
 
-    node.approvals.decide(&approver(), &refused, Decided::No("It was right.".into())).await.unwrap();
+    node.approvals.decide(&approver(), &refused, ApproverDecision::No("It was right.".into())).await.unwrap();
     request_tabling().await.unwrap();
 
     let correction = waiting(&node, record).await;
@@ -253,7 +253,7 @@ async fn a_waiting_text_is_hidden_like_its_record_and_its_hidden_links_stay() {
     let names_secret = |details: &Details| json!(details).to_string().contains(&secret.to_string());
     assert!(names_secret(&details(&node, &approver(), &id).await));
     assert!(!names_secret(&details(&node, &low, &id).await));
-    node.approvals.decide(&low, &id, Decided::Yes(None)).await.unwrap();
+    node.approvals.decide(&low, &id, ApproverDecision::Yes(None)).await.unwrap();
     let stored: Value = serde_json::from_slice(&node.stored(record).await.document.to_json()).unwrap();
     assert_eq!(stored["links"], json!([secret]));
 }
@@ -267,7 +267,7 @@ async fn a_correction_that_changes_a_link_is_hidden_from_those_who_may_not_know_
     share(&node, record).await;
     let asked = correct(&node, record, &open.to_string(), &secret.to_string()).await.unwrap().unwrap();
     let id = node.approvals.ask(asked).await.unwrap().approval.id;
-    let refusal = node.approvals.decide(&person("approver", "low"), &id, Decided::Yes(None)).await;
+    let refusal = node.approvals.decide(&person("approver", "low"), &id, ApproverDecision::Yes(None)).await;
     assert!(matches!(refusal, Err(AppError::NotFound(_))));
     approve(&node, &id).await.unwrap();
 }
@@ -281,7 +281,7 @@ async fn the_text_of_a_correction_goes_with_its_refusal() {
         String::from_utf8(payload).unwrap().contains("Quorvath")
     };
     assert!(has_text().await);
-    node.approvals.decide(&approver(), &id, Decided::No("Wrong.".into())).await.unwrap();
+    node.approvals.decide(&approver(), &id, ApproverDecision::No("Wrong.".into())).await.unwrap();
     assert!(!has_text().await);
     let shown = details(&node, &approver(), &id).await;
     assert_eq!((shown.change, shown.changed_since), (None, Vec::new()));

@@ -20,7 +20,7 @@ use self::schedule::{Cause, Schedule, TICK};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::records::ROWS_PER_PAGE;
-use crate::records::mirror::{Changes, Mirror, Told};
+use crate::records::mirror::{Changes, Mirror, MirroredState};
 use crate::records::reading::RecordReader;
 use crate::records::reading::shown::ShownRecord;
 use crate::records::view::RecordStanding;
@@ -159,7 +159,7 @@ impl RecordFeed {
                         Some(_) => changes.push(FeedChange::Changed(record)),
                         None => changes.push(FeedChange::Created(record)),
                     }
-                    told.insert(id, Told::Shown(digest));
+                    told.insert(id, MirroredState::Shown(digest));
                     bytes += encoded.len();
                     continue;
                 }
@@ -172,7 +172,14 @@ impl RecordFeed {
             let is_late_recall = reason == GoneReason::Recalled && self.mirror.unexplained().contains(&id);
             if had.is_some() || is_late_recall {
                 changes.push(FeedChange::Gone(id, reason));
-                told.insert(id, if reason == GoneReason::NotStated { Told::GoneWithoutReason } else { Told::Gone });
+                told.insert(
+                    id,
+                    if reason == GoneReason::NotStated {
+                        MirroredState::GoneWithoutReason
+                    } else {
+                        MirroredState::Gone
+                    },
+                );
             }
         }
         self.mirror.ensure_same_clearance()?;

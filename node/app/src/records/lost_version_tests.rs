@@ -14,7 +14,7 @@ use comity_core::{MemberId, RecordId, RecordKind, Timestamp, VersionId};
 use comity_store::sharing::outbox::{HeldDecisions, HeldRecord, PartyAccess, PartyPosition, Restored};
 use serde_json::json;
 
-use crate::Decided;
+use crate::ApproverDecision;
 use crate::action::ApprovalRequest;
 use crate::error::AppError;
 use crate::onward::NewGrant;
@@ -209,7 +209,7 @@ async fn a_lost_version_is_decided_again_when_the_rule_that_allows_it_ends() {
     let asked = node.policies.request_policy(&policy_officer(), de(), text, None).await.unwrap();
     let view = node.approvals.ask(asked).await.unwrap();
     assert_eq!(view.warnings.cautions[0], ends_last_copy(record));
-    node.approvals.decide(&approver(), &view.approval.id, Decided::Yes(None)).await.unwrap();
+    node.approvals.decide(&approver(), &view.approval.id, ApproverDecision::Yes(None)).await.unwrap();
     assert_eq!(germany.fetch().await, [].into());
     assert_eq!(node.store.outbox().next_end(comity_system::now()).await.unwrap(), END.parse::<Timestamp>().ok());
 }
@@ -239,7 +239,7 @@ async fn a_replaced_version_goes_nowhere_until_it_is_saved_again() {
     let view = node.approvals.approval(&approver(), &waiting).await.unwrap();
     let details = node.approvals.approval_details(&approver(), &view, 1).await.unwrap().details;
     assert_eq!(details.changed_since, [record.to_string()]);
-    node.approvals.decide(&approver(), &waiting, Decided::Yes(None)).await.ok();
+    node.approvals.decide(&approver(), &waiting, ApproverDecision::Yes(None)).await.ok();
     assert_eq!(canada.fetch().await, [].into());
 
     let before = node.stored(record).await.version;
@@ -408,7 +408,8 @@ async fn what_was_requested_before_a_report_does_not_loosen_the_reported_terms()
     report(&node, copy).await;
 
     assert_eq!(germany.fetch().await, [].into());
-    let refusal = node.approvals.decide(&approver(), &waiting, Decided::Yes(None)).await.map(drop).unwrap_err();
+    let refusal =
+        node.approvals.decide(&approver(), &waiting, ApproverDecision::Yes(None)).await.map(drop).unwrap_err();
     assert_eq!(refusal.reason(), Reason::DecidedSince);
     assert_eq!(cautions(&node, request_share(&node, record, "DE").await.unwrap()).await, [as_a_lead(record, "")]);
 }

@@ -22,14 +22,14 @@ const CURSOR_PURPOSE: &str = "feed";
 
 /// What an answer says about a record.
 #[derive(Debug, Clone, Copy, Serialize, Deserialize)]
-pub(super) enum Told {
+pub(super) enum MirroredState {
     /// With its digest.
     Shown(u64),
     Gone,
     GoneWithoutReason,
 }
 
-pub(super) type Changes = BTreeMap<RecordId, Told>;
+pub(super) type Changes = BTreeMap<RecordId, MirroredState>;
 
 pub(super) struct Mirror {
     records: RecordReader,
@@ -186,9 +186,9 @@ impl Mirror {
             self.shown.remove(id);
             self.unexplained.remove(id);
             match told {
-                Told::Shown(digest) => _ = self.shown.insert(*id, *digest),
-                Told::GoneWithoutReason => _ = self.unexplained.insert(*id),
-                Told::Gone => {}
+                MirroredState::Shown(digest) => _ = self.shown.insert(*id, *digest),
+                MirroredState::GoneWithoutReason => _ = self.unexplained.insert(*id),
+                MirroredState::Gone => {}
             }
         }
     }

@@ -4,7 +4,7 @@ use comity_core::testing::member;
 use comity_core::{RecordId, RecordKind, Timestamp};
 
 use crate::action::ApprovalRequest;
-use crate::approvals::view::{BatchDecision, Decided};
+use crate::approvals::view::{ApproverDecision, BatchDecision};
 use crate::error::AppError;
 use crate::onward::NewGrant;
 use crate::test_node::{TestNode, approver, operator, policy, policy_officer, proposal};
@@ -126,7 +126,7 @@ async fn a_handover_goes_to_no_party_that_its_author_did_not_know_of() {
     node.approve(share_with_de(&node, id, None).await).await;
     let waiting = node.approvals.ask(hand_over(&node, id, "The court").await.unwrap()).await.unwrap();
     node.approve(grant_to_ca(&node, id, None).await.unwrap()).await;
-    let refused = node.approvals.decide(&approver(), &waiting.approval.id, Decided::Yes(None)).await;
+    let refused = node.approvals.decide(&approver(), &waiting.approval.id, ApproverDecision::Yes(None)).await;
     assert!(matches!(refused, Err(AppError::Conflict { reason: Reason::VersionChanged, .. })), "{refused:?}");
     assert!(receivers(&node, id).await.is_empty());
 }

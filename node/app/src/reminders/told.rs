@@ -7,7 +7,7 @@ use comity_core::values::canonical::{self, Hex32};
 use comity_core::{Timestamp, sha256};
 use serde::{Deserialize, Serialize};
 
-use crate::reminders::waiting::Waiting;
+use crate::reminders::waiting::PendingItem;
 
 /// How many hexadecimal digits of a digest identify an item.
 const DIGEST_DIGITS: usize = 16;
@@ -52,7 +52,7 @@ impl SentReminders {
     }
 
     /// Counts new ballots as reminded of, if the person has just been reminded of others of their group. Returns whether there were any.
-    pub(super) fn add_late_arrivals(&mut self, person: &str, waiting: &[Waiting], now: Timestamp) -> bool {
+    pub(super) fn add_late_arrivals(&mut self, person: &str, waiting: &[PendingItem], now: Timestamp) -> bool {
         let Some(known) = self.0.get_mut(person) else { return false };
         let grouped: Vec<_> = waiting.iter().filter_map(|it| Some((it.group?, digest(&it.what)))).collect();
         let is_recent = |times: &&Times| now.as_seconds() - times.first.as_seconds() <= ARRIVAL_MAX_SECONDS;
@@ -70,7 +70,7 @@ impl SentReminders {
     }
 
     /// Forgets a person's items that are no longer pending. Those of `unread` sources may still be, and stay.
-    pub(super) fn forget_ended(&mut self, person: &str, waiting: &[Waiting], unread: &BTreeSet<TaskSource>) {
+    pub(super) fn forget_ended(&mut self, person: &str, waiting: &[PendingItem], unread: &BTreeSet<TaskSource>) {
         let pending: BTreeMap<String, TaskSource> = waiting.iter().map(|it| (digest(&it.what), it.source)).collect();
         self.0.entry(person.to_owned()).or_default().retain(|what, times| {
             times.source = pending.get(what).copied().or(times.source);
@@ -79,17 +79,17 @@ impl SentReminders {
     }
 
     /// The items to remind a person of now.
-    pub(super) fn due_items(&mut self, person: &str, waiting: &[Waiting], now: Timestamp) -> DueItems {
-        let waiting: BTreeMap<String, &Waiting> = waiting.iter().map(|it| (digest(&it.what), it)).collect();
+    pub(super) fn due_items(&mut self, person: &str, waiting: &[PendingItem], now: Timestamp) -> DueItems {
+        let waiting: BTreeMap<String, &PendingItem> = waiting.iter().map(|it| (digest(&it.what), it)).collect();
         let known = self.0.entry(person.to_owned()).or_default();
-        let is_due_again = |it: &Waiting, times: &Times| !times.again && is_time_to_remind(it, times.first, now);
+        let is_due_again = |it: &PendingItem, times: &Times| !times.again && is_time_to_remind(it, times.first, now);
         // For each group: a deadline of which the person is reminded now.
         let deadlines: BTreeMap<usize, Timestamp> = waiting
             .iter()
             .filter(|(what, it)| known.get(*what).is_some_and(|times| is_due_again(it, times)))
             .filter_map(|(_, it)| it.group.zip(it.until))
             .collect();
-        let is_with_group = |it: &Waiting| {
+        let is_with_group = |it: &PendingItem| {
             let both = it.until.zip(it.group.and_then(|group| deadlines.get(&group)));
             both.is_some_and(|(own, other)| own.as_seconds() - other.as_seconds() <= DEADLINES_APART_MAX_SECONDS)
         };
@@ -110,7 +110,7 @@ impl SentReminders {
 
 /// The second reminder is due `again_days` before the deadline, but no earlier than halfway between the first and the
 /// deadline.
-fn is_time_to_remind(it: &Waiting, first: Timestamp, now: Timestamp) -> bool {
+fn is_time_to_remind(it: &PendingItem, first: Timestamp, now: Timestamp) -> bool {
     let Some(until) = it.until else { return false };
     let whole = until.as_seconds() - first.as_seconds();
     let before = it.again_days.saturating_mul(86_400).min(whole / 2);
@@ -131,12 +131,18 @@ mod tests {
         text.parse().unwrap()
     }
 
-    fn pending(what: &str, until: Option<&str>) -> Waiting {
-        Waiting { what: what.to_owned(), source: TaskSource::Ballots, until: until.map(at), again_days: 2, group: None }
+    fn pending(what: &str, until: Option<&str>) -> PendingItem {
+        PendingItem {
+            what: what.to_owned(),
+            source: TaskSource::Ballots,
+            until: until.map(at),
+            again_days: 2,
+            group: None,
+        }
     }
 
     /// How many items are due at `now`. Marks them as sent, and reloads the state from its JSON.
-    fn tell(told: &mut SentReminders, waiting: &[Waiting], now: &str) -> usize {
+    fn tell(told: &mut SentReminders, waiting: &[PendingItem], now: &str) -> usize {
         told.forget_ended(PERSON, waiting, &BTreeSet::new());
         told.add_late_arrivals(PERSON, waiting, at(now));
         let due_items = told.due_items(PERSON, waiting, at(now));
@@ -162,7 +168,7 @@ mod tests {
 
     #[test]
     fn ballots_that_were_tabled_together_share_both_reminders() {
-        let ballot = |what, group, until| Waiting { group: Some(group), ..pending(what, Some(until)) };
+        let ballot = |what, group, until| PendingItem { group: Some(group), ..pending(what, Some(until)) };
         let all = [
             ballot("ballot/1", 0, "2027-03-15T12:00:00Z"),
             ballot("ballot/2", 0, "2027-03-15T12:05:00Z"),
@@ -191,7 +197,7 @@ mod tests {
 
     #[test]
     fn a_source_that_cannot_be_read_keeps_its_own_items_and_no_others() {
-        let gap = Waiting { source: TaskSource::Gaps, ..pending("gap/1", None) };
+        let gap = PendingItem { source: TaskSource::Gaps, ..pending("gap/1", None) };
         let (mut told, both) = (SentReminders::default(), [pending("silence/1", None), gap]);
         assert_eq!(tell(&mut told, &both, "2027-03-01T12:00:00Z"), 2);
         told.forget_ended(PERSON, &[], &[TaskSource::Gaps].into());

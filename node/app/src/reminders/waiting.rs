@@ -5,11 +5,11 @@ use std::collections::BTreeMap;
 use comity_core::Timestamp;
 use comity_core::messages::task::{Deadline, TaskSource};
 
-use crate::tasks::Found;
+use crate::tasks::FoundTasks;
 
 /// One item of pending work.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Waiting {
+pub(super) struct PendingItem {
     /// A unique key.
     pub(super) what: String,
     pub(super) source: TaskSource,
@@ -21,9 +21,9 @@ pub(super) struct Waiting {
     pub(super) group: Option<usize>,
 }
 
-impl Waiting {
+impl PendingItem {
     /// One for each key of each item.
-    pub(super) fn of(found: &Found) -> Vec<Self> {
+    pub(super) fn of(found: &FoundTasks) -> Vec<Self> {
         let (mut waiting, mut groups) = (Vec::new(), BTreeMap::new());
         for (item, &source) in found.items.iter().zip(&found.sources) {
             let group = item.group.as_ref().filter(|group| group.is_notified_once).map(|group| {

@@ -51,7 +51,7 @@ impl ServingState {
 
 /// Who started the node before enough members had confirmed its access log.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Unconfirmed {
+pub struct UnconfirmedStart {
     pub by: SpiffeId,
     pub since: Timestamp,
 }

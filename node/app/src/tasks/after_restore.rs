@@ -8,11 +8,11 @@ use comity_core::{MemberId, RecordId};
 use crate::error::{AppError, InternalError};
 use crate::records::ROWS_PER_PAGE;
 use crate::tasks::item::{Item, Name};
-use crate::tasks::services::{Asking, TaskServices};
+use crate::tasks::services::{TaskQuery, TaskServices};
 
 impl TaskServices {
     /// One item for each record. They are shown as one task, which no tick ends.
-    pub(super) async fn lost_shares(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
+    pub(super) async fn lost_shares(&self, of: &TaskQuery<'_>) -> Result<Vec<Item>, AppError> {
         let mut by_record = BTreeMap::<RecordId, Vec<MemberId>>::new();
         for (record, party) in self.policies.lost_shares().await?.into_keys() {
             by_record.entry(record).or_default().push(party);
@@ -26,7 +26,7 @@ impl TaskServices {
     }
 
     /// One item for each record.
-    pub(super) async fn shares_after_lost_take_backs(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
+    pub(super) async fn shares_after_lost_take_backs(&self, of: &TaskQuery<'_>) -> Result<Vec<Item>, AppError> {
         let shares = self.store.shares_after_lost_take_backs().await.map_err(InternalError::Store)?;
         let items = shares.chunk_by(|a, b| a.record == b.record).filter_map(|shares| {
             let record = shares.first()?.record;
@@ -42,7 +42,7 @@ impl TaskServices {
     /// The items of those records that the person may see, with their titles and markings.
     pub(super) async fn of_visible_records(
         &self,
-        of: &Asking<'_>,
+        of: &TaskQuery<'_>,
         mut items: BTreeMap<RecordId, Item>,
     ) -> Result<Vec<Item>, AppError> {
         let records: Vec<RecordId> = items.keys().copied().collect();

@@ -7,10 +7,10 @@ use comity_core::messages::task::{Remedy, TaskKind, Tick};
 use comity_core::{MemberId, Role};
 use comity_store::approvals::ApprovalState;
 
-use crate::approvals::view::Undecided;
+use crate::approvals::view::UndecidedApproval;
 use crate::error::AppError;
 use crate::tasks::item::{Item, Name};
-use crate::tasks::services::{Asking, TaskServices};
+use crate::tasks::services::{TaskQuery, TaskServices};
 
 /// Whose tasks are wanted.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -21,7 +21,7 @@ pub(super) enum Whose {
 }
 
 impl TaskServices {
-    pub(super) async fn waiting_approvals(&self, of: &Asking<'_>, whose: Whose) -> Result<Vec<Item>, AppError> {
+    pub(super) async fn waiting_approvals(&self, of: &TaskQuery<'_>, whose: Whose) -> Result<Vec<Item>, AppError> {
         let is_own = whose == Whose::Own;
         let mut items = Vec::new();
         for undecided in &of.pending.approvals {
@@ -38,7 +38,7 @@ impl TaskServices {
         Ok(items)
     }
 
-    async fn late_requests(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
+    async fn late_requests(&self, of: &TaskQuery<'_>) -> Result<Vec<Item>, AppError> {
         let mut items = Vec::new();
         for (refused, commands) in self.approvals.late_requests(of.person).await? {
             let mut to_undo = Vec::new();
@@ -56,8 +56,8 @@ impl TaskServices {
         self.with_ticks(Tick::LateRequestKept, of, items).await
     }
 
-    async fn item_to_decide(&self, undecided: &Undecided, of: &Asking<'_>) -> Result<Item, AppError> {
-        let Undecided { approval, action, .. } = undecided;
+    async fn item_to_decide(&self, undecided: &UndecidedApproval, of: &TaskQuery<'_>) -> Result<Item, AppError> {
+        let UndecidedApproval { approval, action, .. } = undecided;
         let is_interrupted = matches!(action, Action::Set(_)) && approval.outcome.is_some();
         let (kind, key) = match is_interrupted {
             true => (TaskKind::ContinueSet, "interrupted"),
@@ -69,7 +69,12 @@ impl TaskServices {
 
     /// The item for an approval. Two kinds of action name their case only through another stored record, which is read
     /// only if a case is asked for.
-    async fn item_of(&self, kind: TaskKind, undecided: &Undecided, of: &Asking<'_>) -> Result<Item, AppError> {
+    async fn item_of(
+        &self,
+        kind: TaskKind,
+        undecided: &UndecidedApproval,
+        of: &TaskQuery<'_>,
+    ) -> Result<Item, AppError> {
         let item = item(kind, undecided);
         match &undecided.action {
             _ if of.case.is_none() => Ok(item),
@@ -106,17 +111,17 @@ fn remedy(
 }
 
 /// Nobody approves their own requests.
-fn may_decide(Undecided { approval, .. }: &Undecided, of: &Asking) -> bool {
+fn may_decide(UndecidedApproval { approval, .. }: &UndecidedApproval, of: &TaskQuery) -> bool {
     of.person.role() == Role::Approver && !approval.author.is_same_person(of.person)
 }
 
 /// Only the role that has made a request can make it again.
-fn is_requested_by(Undecided { approval, .. }: &Undecided, of: &Asking) -> bool {
+fn is_requested_by(UndecidedApproval { approval, .. }: &UndecidedApproval, of: &TaskQuery) -> bool {
     approval.author.is_same_person(of.person) && approval.author.role() == of.person.role()
 }
 
-fn item(kind: TaskKind, undecided: &Undecided) -> Item {
-    let Undecided { approval, action, basis, .. } = undecided;
+fn item(kind: TaskKind, undecided: &UndecidedApproval) -> Item {
+    let UndecidedApproval { approval, action, basis, .. } = undecided;
     let commands = action.commands();
     let item = Item::new(kind, &approval.id)
         .also_about(action.records())

@@ -5,11 +5,11 @@ use comity_core::list::{Ballot, Clock, ListState, Procedure};
 use comity_core::messages::task::{Deadline, TaskKind};
 
 use crate::tasks::item::{Item, Name};
-use crate::tasks::services::{Asking, TaskServices};
+use crate::tasks::services::{TaskQuery, TaskServices};
 
 impl TaskServices {
     /// Ballots that were tabled together are one task for each kind.
-    pub(super) fn open_ballots(&self, of: &Asking) -> Vec<Item> {
+    pub(super) fn open_ballots(&self, of: &TaskQuery) -> Vec<Item> {
         self.agreed_list.consensus().read(|list| {
             let tabling = |it: &&Ballot| {
                 Some(Tabling { proposer: it.proposer, class: BallotClass::of(&it.motion)?, at: it.tabled_at })
@@ -26,7 +26,7 @@ impl TaskServices {
     }
 }
 
-fn items_of(ballot: &Ballot, of: &Asking) -> Vec<Item> {
+fn items_of(ballot: &Ballot, of: &TaskQuery) -> Vec<Item> {
     let (id, proposer, motion) = (ballot.id, ballot.proposer, || Box::new(ballot.motion.clone()));
     let has_no_vote = ballot.electorate.contains(&of.own) && !ballot.votes.contains_key(&of.own);
     let vote = || Item::new(TaskKind::Vote { ballot: id, proposer, motion: motion() }, id).notified("ballot");

@@ -10,7 +10,7 @@ use comity_store::audit::used_keys::OlderKey;
 
 use crate::error::{AppError, InternalError};
 use crate::tasks::item::Item;
-use crate::tasks::services::{Asking, TaskServices};
+use crate::tasks::services::{TaskQuery, TaskServices};
 
 /// How many days before it expires a certificate is a task.
 const EXPIRY_DAYS: u32 = 14;
@@ -19,7 +19,7 @@ const OLDER_KEY_DAYS: u32 = 14;
 
 impl TaskServices {
     /// One for each role and port of this person's name.
-    pub(super) async fn older_keys(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
+    pub(super) async fn older_keys(&self, of: &TaskQuery<'_>) -> Result<Vec<Item>, AppError> {
         let all = self.store.used_keys().of(of.person).await.map_err(InternalError::Store)?;
         let items = all.into_iter().filter_map(|(who, port, uses)| {
             let OlderKey { key, newer, at } = uses.older.filter(|it| of.now < days_after(it.at, OLDER_KEY_DAYS))?;
@@ -30,7 +30,7 @@ impl TaskServices {
         Ok(items.collect())
     }
 
-    pub(super) fn unconfirmed_pins(&self, of: &Asking) -> Vec<Item> {
+    pub(super) fn unconfirmed_pins(&self, of: &TaskQuery) -> Vec<Item> {
         let Some(in_force) = self.pins.in_force() else { return Vec::new() };
         let found = match of.person.role() {
             Role::Auditor => in_force.unconfirmed.as_ref().map(|it| (TaskKind::ConfirmPins { at: it.at }, it.at)),
@@ -41,7 +41,7 @@ impl TaskServices {
         found.map(item).into_iter().collect()
     }
 
-    pub(super) fn expiring_certificates(&self, of: &Asking) -> Vec<Item> {
+    pub(super) fn expiring_certificates(&self, of: &TaskQuery) -> Vec<Item> {
         if of.person.role() != Role::Admin {
             return Vec::new();
         }

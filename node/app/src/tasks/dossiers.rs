@@ -7,13 +7,13 @@ use comity_core::sharing::dossier::Addressee;
 use crate::dossiers::given::{ChangeView, DossierView};
 use crate::error::AppError;
 use crate::tasks::item::{Item, Name};
-use crate::tasks::services::{Asking, TaskServices};
+use crate::tasks::services::{TaskQuery, TaskServices};
 
 /// If a dossier has more changes than this, they are shown as one task.
 const CHANGES_SEPARATE_MAX: usize = 3;
 
 impl TaskServices {
-    pub(super) async fn changed_dossiers(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
+    pub(super) async fn changed_dossiers(&self, of: &TaskQuery<'_>) -> Result<Vec<Item>, AppError> {
         let is_wanted = |approval: &str, entry: &EntryId| {
             let is_its_task = |id: &String| id.starts_with(approval);
             of.about.is_empty() || of.about.contains(&entry.to_string()) || of.about.iter().any(is_its_task)

@@ -13,7 +13,7 @@ use jiff::civil::Date;
 use crate::error::AppError;
 use crate::official_lists::status::ListStatus;
 use crate::tasks::item::{Item, Name};
-use crate::tasks::services::{Asking, TaskServices};
+use crate::tasks::services::{TaskQuery, TaskServices};
 
 /// How many days before it is due a review or the end of a measure is a task.
 const SOON_DAYS: u32 = 30;
@@ -23,7 +23,7 @@ const SEPARATE_MAX: usize = 5;
 const MEASURES_MAX: usize = 5;
 
 impl TaskServices {
-    pub(super) async fn own_entries(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
+    pub(super) async fn own_entries(&self, of: &TaskQuery<'_>) -> Result<Vec<Item>, AppError> {
         let soon = days_after(of.now, SOON_DAYS);
         let items = self.agreed_list.consensus().read(|list| {
             // Every member reviews the entries of one that no longer takes part.
@@ -63,7 +63,7 @@ impl TaskServices {
         }))
     }
 
-    pub(super) async fn stale_lists(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
+    pub(super) async fn stale_lists(&self, of: &TaskQuery<'_>) -> Result<Vec<Item>, AppError> {
         let item = |status: ListStatus| {
             let (due, list) = (status.stale_since(of.now)?, status.newest.list);
             let item = Item::new(TaskKind::ImportList { list: list.clone(), imported: status.imported }, list);
@@ -73,7 +73,7 @@ impl TaskServices {
     }
 
     /// The gaps of a kind are one task, but each is notified, so that an old one does not silence new ones.
-    pub(super) async fn own_gaps(&self, of: &Asking<'_>) -> Result<Option<Vec<Item>>, AppError> {
+    pub(super) async fn own_gaps(&self, of: &TaskQuery<'_>) -> Result<Option<Vec<Item>>, AppError> {
         let item = |Gap { kind, entry, subject, id, records, .. }: Gap| {
             let lists = records.into_iter().map(|record| record.list).collect();
             let item = Item::new(TaskKind::CloseGap { kind, entry, lists }, id);
@@ -100,7 +100,7 @@ fn undecided_pairs(list: &ListState, entry: &EntryId, pairs: &[[SourceRecord; 2]
 }
 
 /// A delisting ends no national measure, so each member that has one gets a task.
-fn measures_to_end(list: &ListState, entry: &Entry, of: &Asking) -> Option<Item> {
+fn measures_to_end(list: &ListState, entry: &Entry, of: &TaskQuery) -> Option<Item> {
     let EntryStatus::Delisted { ground, at } = entry.status else { return None };
     let is_annulled = ground.annuls();
     let measures: Vec<Measure> = own_measures(entry, of).take(MEASURES_MAX).cloned().collect();
@@ -119,7 +119,7 @@ fn measures_to_end(list: &ListState, entry: &Entry, of: &Asking) -> Option<Item>
 }
 
 /// The measures whose last day is before `soon`, and that no longer one of this member replaces.
-fn expiring_measures(entry: &Entry, of: &Asking, soon: Timestamp) -> Option<Item> {
+fn expiring_measures(entry: &Entry, of: &TaskQuery, soon: Timestamp) -> Option<Item> {
     if !entry.is_listed() || entry.measures.iter().all(|attached| attached.measure.until.is_none()) {
         return None;
     }
@@ -151,7 +151,7 @@ fn review(entry: &Entry) -> Item {
 }
 
 /// This member's measures that are not over, and whose end it has not recorded.
-fn own_measures<'a>(entry: &'a Entry, of: &'a Asking) -> impl Iterator<Item = &'a Measure> {
+fn own_measures<'a>(entry: &'a Entry, of: &'a TaskQuery) -> impl Iterator<Item = &'a Measure> {
     let own = entry.unended().filter(|attached| attached.member == of.own).map(|attached| &attached.measure);
     own.filter(|measure| !measure.standing(None, of.now).is_over())
 }

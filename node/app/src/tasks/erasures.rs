@@ -5,10 +5,10 @@ use comity_core::messages::task::{TaskKind, Tick};
 use crate::error::AppError;
 use crate::recalls::due_erasures::UnfinishedErasure;
 use crate::tasks::item::Item;
-use crate::tasks::services::{Asking, TaskServices};
+use crate::tasks::services::{TaskQuery, TaskServices};
 
 impl TaskServices {
-    pub(super) async fn unfinished_erasures(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
+    pub(super) async fn unfinished_erasures(&self, of: &TaskQuery<'_>) -> Result<Vec<Item>, AppError> {
         let unfinished = self.recalls.unfinished_erasures().await?.into_iter();
         let items = unfinished.map(|UnfinishedErasure { record, is_stopped, occasion }| {
             let key = format!("{record}/{occasion}/{is_stopped}");

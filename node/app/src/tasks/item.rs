@@ -9,7 +9,7 @@ use comity_core::values::canonical::Hex32;
 use comity_core::{Marking, RecordId};
 use comity_store::approvals::ticks::Ticked;
 
-use crate::approvals::view::Undecided;
+use crate::approvals::view::UndecidedApproval;
 
 /// How many days before a deadline the second notification is sent.
 const AGAIN_DAYS: i64 = 2;
@@ -48,7 +48,7 @@ pub(super) enum Name {
     Title(RecordId, String),
     /// The title of a record, which has yet to be read.
     Record(RecordId),
-    Approval(Box<Undecided>),
+    Approval(Box<UndecidedApproval>),
 }
 
 impl Name {

@@ -10,7 +10,7 @@ use comity_store::records::RecordState;
 use crate::error::AppError;
 use crate::tasks::approvals::Whose;
 use crate::tasks::item::{Item, Name};
-use crate::tasks::services::{Asking, TaskServices};
+use crate::tasks::services::{TaskQuery, TaskServices};
 
 /// The items that concern a case, or may do so.
 pub(super) struct SortedItems {
@@ -34,7 +34,7 @@ impl TaskServices {
     /// Finds the items that are about one of the ids that were asked for, or about a record that refers to the case.
     pub(super) async fn concerning_case(
         &self,
-        of: &Asking<'_>,
+        of: &TaskQuery<'_>,
         case: &BTreeSet<String>,
         items: Vec<Item>,
     ) -> Result<SortedItems, AppError> {
@@ -51,7 +51,7 @@ impl TaskServices {
     /// The approvals, amendments and questions of a case that are not among the person's own items.
     pub(super) async fn open_for_others(
         &self,
-        of: &Asking<'_>,
+        of: &TaskQuery<'_>,
         case: &BTreeSet<String>,
         own: &[Item],
     ) -> Result<Vec<Item>, AppError> {
@@ -68,7 +68,7 @@ impl TaskServices {
     }
 
     /// The drafted amendments that can still be tabled, including those on which partners are being consulted.
-    async fn drafted_amendments(&self, of: &Asking<'_>, case: &BTreeSet<String>) -> Result<Vec<Item>, AppError> {
+    async fn drafted_amendments(&self, of: &TaskQuery<'_>, case: &BTreeSet<String>) -> Result<Vec<Item>, AppError> {
         let mut proposals: Vec<RecordId> = case.iter().filter_map(|id| id.parse().ok()).collect();
         self.agreed_list.consensus().read(|list| proposals.retain(|id| list.ballot_of(*id).is_none()));
         proposals.retain(|id| id.originator() == of.own && !of.pending.sent.contains(id));

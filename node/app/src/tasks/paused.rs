@@ -8,11 +8,11 @@ use comity_core::messages::task::{TaskKind, Tick};
 use crate::error::AppError;
 use crate::policies::paused::PausedShare;
 use crate::tasks::item::Item;
-use crate::tasks::services::{Asking, TaskServices};
+use crate::tasks::services::{TaskQuery, TaskServices};
 
 impl TaskServices {
     /// One item for each record. Those of one cause are shown as one task.
-    pub(super) async fn paused_shares(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
+    pub(super) async fn paused_shares(&self, of: &TaskQuery<'_>) -> Result<Vec<Item>, AppError> {
         let mut by_record = BTreeMap::<RecordId, Vec<PausedShare>>::new();
         for share in self.policies.paused_shares(of.person).await? {
             if !of.pending.sent.contains(&share.record) {

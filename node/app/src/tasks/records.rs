@@ -14,7 +14,7 @@ use comity_store::recalls::ReceivedRecall;
 use futures::try_join;
 
 use crate::ballots::planning::batch_items::ROWS_PER_STEP;
-use crate::delistings::{DelistingState, DelistingView, Undelivered};
+use crate::delistings::{DelistingState, DelistingView, UndeliveredRequest};
 use crate::error::{AppError, InternalError};
 use crate::inquiries::InquiryState;
 use crate::onward::OnwardState;
@@ -23,7 +23,7 @@ use crate::recalls::answer_statement;
 use crate::records::drafting::unfinished::WantedDrafts;
 use crate::records::visibility::titles::RecordTitle;
 use crate::tasks::item::{Item, Name};
-use crate::tasks::services::{Asking, TaskServices};
+use crate::tasks::services::{TaskQuery, TaskServices};
 
 /// If there are more drafts than this, they are shown as one task.
 const DRAFTS_SEPARATE_MAX: usize = 10;
@@ -33,7 +33,7 @@ const RECALLS_SEPARATE_MAX: usize = 3;
 const DAYS_WITHOUT_TICKS: u32 = 14;
 
 impl TaskServices {
-    pub(super) async fn delisting_requests(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
+    pub(super) async fn delisting_requests(&self, of: &TaskQuery<'_>) -> Result<Vec<Item>, AppError> {
         let mut views = self.delistings.delisting_requests(of.person).await?;
         if views.iter().any(|view| view.refused.is_some()) {
             let since = self.store.ticks().since().await.map_err(InternalError::Store)?;
@@ -55,7 +55,7 @@ impl TaskServices {
         Ok(items)
     }
 
-    pub(super) async fn inquiries(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
+    pub(super) async fn inquiries(&self, of: &TaskQuery<'_>) -> Result<Vec<Item>, AppError> {
         let items = self.inquiries.inquiries(of.person).await?.into_iter().filter_map(|view| {
             let is_reply_blocked = match view.asked.get(&of.own)? {
                 InquiryState::Waiting => false,
@@ -71,7 +71,7 @@ impl TaskServices {
     }
 
     /// A request lapses when its record is withdrawn or recalled.
-    pub(super) async fn release_requests(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
+    pub(super) async fn release_requests(&self, of: &TaskQuery<'_>) -> Result<Vec<Item>, AppError> {
         let mut open = self.onward.onward_releases(of.person).await?;
         open.retain(|view| view.state == OnwardState::Open && view.record.originator() == of.own);
         let titles =
@@ -86,7 +86,7 @@ impl TaskServices {
     }
 
     /// Returns one item for each proposal that has unanswered questions.
-    pub(super) async fn questions(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
+    pub(super) async fn questions(&self, of: &TaskQuery<'_>) -> Result<Vec<Item>, AppError> {
         let questions = self.records.reader.unanswered_questions(of.person).await?;
         let titles = self.titles(of, questions.iter().map(|question| question.proposal)).await?;
         let mut items = BTreeMap::<RecordId, Item>::new();
@@ -101,7 +101,7 @@ impl TaskServices {
         Ok(items.into_values().collect())
     }
 
-    pub(super) async fn drafts(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
+    pub(super) async fn drafts(&self, of: &TaskQuery<'_>) -> Result<Vec<Item>, AppError> {
         // These cannot be tabled any more.
         let mut except = self.records.editor.amendments_of_former_entries().await?;
         except.extend(&of.pending.sent);
@@ -125,7 +125,7 @@ impl TaskServices {
     }
 
     /// The node has deleted its copy of a recalled record. People may have copies of their own.
-    pub(super) async fn printouts(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
+    pub(super) async fn printouts(&self, of: &TaskQuery<'_>) -> Result<Vec<Item>, AppError> {
         let ticks = self.store.ticks();
         let (ticked, since) =
             try_join!(ticks.of(Tick::PrintoutsDestroyed, of.person), ticks.since()).map_err(InternalError::Store)?;
@@ -141,7 +141,7 @@ impl TaskServices {
     }
 
     /// The own proposals and evidence of annulled entries that partners have had, until they are recalled.
-    pub(super) async fn annulled_records(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
+    pub(super) async fn annulled_records(&self, of: &TaskQuery<'_>) -> Result<Vec<Item>, AppError> {
         let drafts = self.records.editor.amendments_of_former_entries().await?;
         let drafts: Vec<LinkTarget> = drafts.into_iter().map(LinkTarget::Record).collect();
         let origins = self.policies.annulled_origins(&drafts).await?;
@@ -181,7 +181,7 @@ impl TaskServices {
     /// The titles of those records that the person holds.
     async fn titles(
         &self,
-        of: &Asking<'_>,
+        of: &TaskQuery<'_>,
         ids: impl Iterator<Item = RecordId>,
     ) -> Result<BTreeMap<RecordId, RecordTitle>, AppError> {
         let titles = self.records.visibility.titles(of.person, &Vec::from_iter(ids)).await?;
@@ -211,12 +211,12 @@ fn titled(item: Item, title: &RecordTitle) -> Item {
     item.named(Name::Title(title.id, title.english.clone())).marked(&title.marking)
 }
 
-fn delisting_item(view: &DelistingView, of: &Asking) -> Option<Item> {
+fn delisting_item(view: &DelistingView, of: &TaskQuery) -> Option<Item> {
     let request = view.id;
     let entry = view.entry.clone();
     let is_own = request.originator() == of.own;
     let kind = match (&view.state, view.undelivered) {
-        (_, Some(Undelivered { to, is_refusal, cause })) => {
+        (_, Some(UndeliveredRequest { to, is_refusal, cause })) => {
             let is_held_back = cause == NoAccess::HeldBack;
             TaskKind::DelistingNotSent { request, entry, to, is_refusal, is_held_back, cause }
         }

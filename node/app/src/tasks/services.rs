@@ -12,7 +12,7 @@ use comity_store::NationalStore;
 use crate::access_log::AccessLog;
 use crate::agreed_list::AgreedList;
 use crate::approvals::Approvals;
-use crate::approvals::view::Undecided;
+use crate::approvals::view::UndecidedApproval;
 use crate::ballots::services::BallotServices;
 use crate::delistings::Delistings;
 use crate::dossiers::Dossiers;
@@ -54,7 +54,7 @@ impl TaskServices {
     pub(super) async fn with_ticks(
         &self,
         tick: Tick,
-        of: &Asking<'_>,
+        of: &TaskQuery<'_>,
         mut items: Vec<Item>,
     ) -> Result<Vec<Item>, AppError> {
         if items.iter().any(|item| item.kind.tick() == Some(tick)) {
@@ -69,11 +69,11 @@ impl TaskServices {
 }
 
 /// One question for a person's tasks.
-pub(super) struct Asking<'a> {
+pub(super) struct TaskQuery<'a> {
     pub(super) person: &'a SpiffeId,
     pub(super) own: MemberId,
     pub(super) now: Timestamp,
-    pub(super) pending: Pending,
+    pub(super) pending: PendingApprovals,
     /// How long to wait for the comparison with official lists.
     pub(super) patience: Duration,
     /// The ids that are asked for, if any are. A source may leave out what can concern none of them.
@@ -89,10 +89,10 @@ pub(super) struct Asking<'a> {
 /// The undecided approvals that the person may see, and what they would settle. A task without a deadline is left out
 /// while only its approval is missing, and returns if that is refused, expires or is overtaken.
 #[derive(Default)]
-pub(super) struct Pending {
-    pub(super) approvals: Vec<Undecided>,
+pub(super) struct PendingApprovals {
+    pub(super) approvals: Vec<UndecidedApproval>,
     /// The pending approvals that can never be carried out. They do not settle any task.
-    pub(super) dead: Vec<Undecided>,
+    pub(super) dead: Vec<UndecidedApproval>,
     /// The records that would be shared or tabled.
     pub(super) sent: BTreeSet<RecordId>,
     pub(super) voted: BTreeSet<BallotId>,
@@ -102,13 +102,14 @@ pub(super) struct Pending {
     pub(super) policies: BTreeSet<MemberId>,
 }
 
-impl Pending {
-    pub(super) fn new(undecided: Vec<Undecided>) -> Self {
+impl PendingApprovals {
+    pub(super) fn new(undecided: Vec<UndecidedApproval>) -> Self {
         let (dead, approvals): (Vec<_>, Vec<_>) = undecided.into_iter().partition(|it| it.lapse.is_some());
         let mut pending = Self::default();
         // An interrupted set never expires, and may have struck or failed the item.
-        let settles = |it: &&Undecided| it.approval.outcome.is_none() || matches!(it.action, Action::Command(_));
-        for Undecided { action, basis, .. } in approvals.iter().filter(settles) {
+        let settles =
+            |it: &&UndecidedApproval| it.approval.outcome.is_none() || matches!(it.action, Action::Command(_));
+        for UndecidedApproval { action, basis, .. } in approvals.iter().filter(settles) {
             match action {
                 Action::Policy(_) => pending.policies.extend(action.act().parties),
                 Action::Record(RecordAction::Grant { grant, .. }) => pending.answered.extend(grant.request),

@@ -12,11 +12,11 @@ use comity_store::copies::FormerConsent;
 use crate::error::{AppError, InternalError};
 use crate::records::view::{ReceivedCopy, RecordView};
 use crate::tasks::item::Item;
-use crate::tasks::services::{Asking, TaskServices};
+use crate::tasks::services::{TaskQuery, TaskServices};
 
 impl TaskServices {
     /// One for each suspended or expelled party that holds records which nobody has taken back.
-    pub(super) async fn records_of_inactive_parties(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
+    pub(super) async fn records_of_inactive_parties(&self, of: &TaskQuery<'_>) -> Result<Vec<Item>, AppError> {
         let inactive = self.members.roster(|roster| {
             let others = roster.iter().filter(|it| it.status != MemberStatus::Active && it.row.member != of.own);
             Vec::from_iter(others.map(|it| (it.row.member, it.status == MemberStatus::Expelled, it.since)))
@@ -48,7 +48,7 @@ impl TaskServices {
 
     /// One for each partner's record that was released for proceedings, and that the person cannot read for them
     /// any more. A retraction has no reason, so an edit or an expiry gives this task, too.
-    pub(super) async fn courts_to_tell(&self, of: &Asking<'_>) -> Result<Vec<Item>, AppError> {
+    pub(super) async fn courts_to_tell(&self, of: &TaskQuery<'_>) -> Result<Vec<Item>, AppError> {
         let mut consents = BTreeMap::<RecordId, Vec<FormerConsent>>::new();
         for consent in self.store.copies().former_consents().await.map_err(InternalError::Store)? {
             if self.policies.is_cleared(of.person, consent.record.originator(), &consent.marking, consent.since) {

@@ -10,7 +10,7 @@ use serde_json::json;
 use super::*;
 use crate::approvals::link_tests::{merge, table};
 use crate::approvals::marking_tests::request_batch;
-use crate::approvals::view::Decided;
+use crate::approvals::view::ApproverDecision;
 use crate::ballots::undoing_tests::delist;
 use crate::delistings::{DelistingOutcome, NewDelistingRequest};
 use crate::official_lists::ImportOptions;
@@ -67,10 +67,10 @@ async fn a_task_passes_from_author_to_approver_and_returns_after_a_refusal() {
     assert_eq!([tasks(&node, &author).await, tasks(&node, &approver()).await], [vec![], vec!["approve 1"]]);
     assert!(tasks(&node, &person("approver", author.name())).await.is_empty(), "it is their own request");
     assert_eq!(keys(&node, &approver()).await, [format!("approval/{approval}")]);
-    node.approvals.decide(&approver(), &approval, Decided::No(String::new())).await.unwrap();
+    node.approvals.decide(&approver(), &approval, ApproverDecision::No(String::new())).await.unwrap();
     assert_eq!([tasks(&node, &author).await, tasks(&node, &approver()).await], [vec!["finish_draft 1"], vec![]]);
 
-    node.approvals.decide(&approver(), &ask().await.unwrap().approval.id, Decided::Yes(None)).await.unwrap();
+    node.approvals.decide(&approver(), &ask().await.unwrap().approval.id, ApproverDecision::Yes(None)).await.unwrap();
     let ballot = node.records.reader.ballot_of(id).unwrap().to_string();
     assert_eq!(keys(&node, &author).await, [format!("ballot/{ballot}")]);
     let about = |id: String| TaskFilter { about: [id].into(), ..TaskFilter::default() };
@@ -192,7 +192,7 @@ async fn attach(node: &TestNode, entry: &EntryId, id: &str, until: Option<&str>)
 /// The words of the operator's open items at another time.
 async fn words_at(node: &TestNode, now: Timestamp) -> Vec<String> {
     let (person, about) = (operator(), BTreeSet::new());
-    let asking = Asking { now, ..node.tasks.asking(&person, &about) };
+    let asking = TaskQuery { now, ..node.tasks.asking(&person, &about) };
     let found = node.tasks.find(asking, &node.tasks.sources_of(Role::Operator)).await;
     found.items.iter().map(|item| item.kind.word()).collect()
 }
@@ -362,7 +362,7 @@ async fn an_interrupted_set_is_a_task_after_its_approval_would_have_expired() {
     let id = request_batch(&node, &[node.draft().await.id, node.draft().await.id]).await;
     let (approvals, now, person, about) = (node.store.approvals(), comity_system::now(), approver(), BTreeSet::new());
     let words_next_year = async || {
-        let asking = Asking { now: days_after(now, 365), ..node.tasks.asking(&person, &about) };
+        let asking = TaskQuery { now: days_after(now, 365), ..node.tasks.asking(&person, &about) };
         Vec::from_iter(node.tasks.find(asking, &[TaskSource::Approvals]).await.items.iter().map(|it| it.kind.word()))
     };
     assert!(words_next_year().await.is_empty());

@@ -10,7 +10,7 @@ use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::tasks::Tasks;
 use crate::tasks::item::Item;
-use crate::tasks::services::Asking;
+use crate::tasks::services::TaskQuery;
 
 impl Tasks {
     /// Ticks off the tasks about these ids, all or none, or takes their ticks back. Returns the ids that changed.
@@ -25,7 +25,7 @@ impl Tasks {
         ids: BTreeSet<String>,
         undo: bool,
     ) -> Result<Vec<String>, AppError> {
-        let asking = Asking { with_ticked: true, ..self.asking(person, &ids) };
+        let asking = TaskQuery { with_ticked: true, ..self.asking(person, &ids) };
         let is_for_role = self.sources_of(person.role()).contains(&tick.source());
         let items = if is_for_role { self.read(tick.source(), &asking).await?.unwrap_or_default() } else { Vec::new() };
         // One source can have two kinds of task about the same id.

@@ -4,7 +4,7 @@ use comity_core::signatures::merkle::{MerkleLog, leaf_hash};
 use comity_core::testing::{MemberKeys, member, roster_member};
 
 use crate::test_node::TestNode;
-use crate::witness::{Cosigning, OfferedHead, Witnessing};
+use crate::witness::{CosignAnswer, HeadCheckResult, OfferedHead};
 
 /// The access log of DE, with 100 leaves.
 struct Log(MerkleLog);
@@ -24,17 +24,17 @@ impl Log {
         note
     }
 
-    async fn offer(&self, node: &TestNode, size: u64, old_size: u64) -> Cosigning {
+    async fn offer(&self, node: &TestNode, size: u64, old_size: u64) -> CosignAnswer {
         let consistency = self.0.prove_consistency(size, old_size).unwrap_or_default();
         let offered = OfferedHead { note: self.head(size).to_bytes(), old_size, consistency, openings: Vec::new() };
         match node.witness.witness_access_log(member("DE"), offered).await.unwrap() {
-            Witnessing::Taken(head) => node.witness.cosign(head, Vec::new()).await.unwrap(),
-            Witnessing::Refused(known) => panic!("{known:?}"),
+            HeadCheckResult::Taken(head) => node.witness.cosign(head, Vec::new()).await.unwrap(),
+            HeadCheckResult::Refused(known) => panic!("{known:?}"),
         }
     }
 
     async fn is_cosigned(&self, node: &TestNode, size: u64, old_size: u64) -> bool {
-        matches!(self.offer(node, size, old_size).await, Cosigning::Cosigned(_))
+        matches!(self.offer(node, size, old_size).await, CosignAnswer::Cosigned(_))
     }
 
     /// Another witness reports a head of this log.
@@ -58,9 +58,9 @@ async fn an_honest_log_proves_only_the_reported_heads_that_this_witness_missed()
     log.report(&node, 45, "AU").await;
     assert!(log.is_cosigned(&node, 40, 30).await);
     log.report(&node, 42, "CA").await;
-    assert_eq!(log.offer(&node, 50, 40).await, Cosigning::ProofNeeded(log.head(45)));
+    assert_eq!(log.offer(&node, 50, 40).await, CosignAnswer::ProofNeeded(log.head(45)));
     assert!(log.is_cosigned(&node, 50, 45).await);
-    assert_eq!(log.offer(&node, 60, 50).await, Cosigning::ProofNeeded(log.head(42)));
+    assert_eq!(log.offer(&node, 60, 50).await, CosignAnswer::ProofNeeded(log.head(42)));
     assert!(log.is_cosigned(&node, 60, 42).await);
     assert!(log.is_cosigned(&node, 70, 60).await);
     assert!(conflicts(&node).await.is_empty());
@@ -72,9 +72,9 @@ async fn a_fork_of_another_size_is_not_cosigned_until_the_conflict_is_stored() {
     assert!(here.is_cosigned(&node, 30, 0).await);
     there.report(&node, 35, "CA").await;
     for (size, old_size) in [(40, 30), (50, 40)] {
-        assert_eq!(here.offer(&node, size, old_size).await, Cosigning::ProofNeeded(there.head(35)));
+        assert_eq!(here.offer(&node, size, old_size).await, CosignAnswer::ProofNeeded(there.head(35)));
     }
-    assert_eq!(here.offer(&node, 50, 35).await, Cosigning::Conflict);
+    assert_eq!(here.offer(&node, 50, 35).await, CosignAnswer::Conflict);
     assert_eq!(conflicts(&node).await, [("not_continued".to_owned(), 35, 50)]);
 }
 
@@ -82,7 +82,7 @@ async fn a_fork_of_another_size_is_not_cosigned_until_the_conflict_is_stored() {
 async fn a_fork_that_was_reported_before_the_offer_is_found() {
     let (node, here, there) = (TestNode::new().await, Log::branch(1), Log::branch(2));
     there.report(&node, 30, "CA").await;
-    assert_eq!(here.offer(&node, 30, 0).await, Cosigning::Conflict);
+    assert_eq!(here.offer(&node, 30, 0).await, CosignAnswer::Conflict);
     assert_eq!(conflicts(&node).await, [("other_root".to_owned(), 30, 30)]);
     assert!(there.is_cosigned(&node, 30, 0).await);
 }

@@ -4,7 +4,7 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use comity_app::{Decided, Node};
+use comity_app::{ApproverDecision, Node};
 use comity_bench::measure::micros;
 use comity_bench::report::{Row, note, percentile};
 use comity_core::{MemberId, RecordId, SpiffeId, Tier};
@@ -61,7 +61,7 @@ pub(super) async fn apply(records: usize) -> Result<Vec<Row>, Problem> {
         let asked = field.node.approvals.ask_by(&asked.author.clone().into(), asked).await?;
         let begin = Instant::now();
         let caller = (&approver, comity_core::values::canonical::Hex32([0; 32]));
-        field.node.approvals.decide_as_seen(caller, &asked.approval.id, Decided::Yes(None), None).await?;
+        field.node.approvals.decide_as_seen(caller, &asked.approval.id, ApproverDecision::Yes(None), None).await?;
         let rebuilt = begin.elapsed();
         let queued = field.node.exchange.outbox_lag(field.partner, &Default::default()).await?.queued;
         if queued != records as u64 {

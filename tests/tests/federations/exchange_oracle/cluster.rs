@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use comity_app::{AppError, ApprovalRequest, Decided, Node, Page};
+use comity_app::{AppError, ApprovalRequest, ApproverDecision, Node, Page};
 use comity_core::audit::access::{self, AccessRecord, AccessedResource, Outcome};
 use comity_core::members::genesis::{Genesis, GenesisDocument};
 use comity_core::{MemberId, SpiffeId, Tier, Timestamp};
@@ -166,7 +166,7 @@ impl TestNode {
             .decide_as_seen(
                 (&self.approver, comity_core::values::canonical::Hex32([0; 32])),
                 &waiting.approval.id,
-                Decided::Yes(None),
+                ApproverDecision::Yes(None),
                 None,
             )
             .await

@@ -1,6 +1,9 @@
 //! What FR's people do and read, as calls of `app`.
 
-use comity_app::{AppError, ApprovalRequest, ApprovalView, Chosen, Decided, NewGrant, Node, ShownRecord, Simulated};
+use comity_app::{
+    AppError, ApprovalRequest, ApprovalView, ApproverDecision, NewGrant, Node, ShownRecord, SimulatedRecord,
+    TakeBackSelection,
+};
 use comity_core::approvals::approval::CautionCode;
 use comity_core::approvals::outcome::Outcome;
 use comity_core::list::{Choice, Consequence, EntryId};
@@ -123,7 +126,7 @@ impl Desk {
                 asked
             }
             Request::TakeBack((record, party)) => {
-                let chosen = Chosen::Records([self.records[record]].into());
+                let chosen = TakeBackSelection::Records([self.records[record]].into());
                 node.recalls.request_taking_back(author, member(PARTIES[party]), chosen).await?
             }
             Request::Recall(record) => node.recalls.request_recall(author, self.records[record], "Why.".into()).await?,
@@ -151,7 +154,7 @@ impl Desk {
         (shown, document.to_string())
     }
 
-    pub(super) async fn simulate(&self, node: &Node, party: usize, policy: Policy) -> Vec<Simulated> {
+    pub(super) async fn simulate(&self, node: &Node, party: usize, policy: Policy) -> Vec<SimulatedRecord> {
         let simulation = node.policies.simulate_policy(&officer(), member(PARTIES[party]), &self.cedar(policy)).await;
         simulation.unwrap().unwrap().changes
     }
@@ -180,7 +183,8 @@ pub(super) async fn approve(node: &Node, id: &str, is_hidden: bool) -> Approved 
     let view = node.approvals.approval(&approver, id).await.unwrap();
     let shown = node.approvals.approval_details(&approver, &view, 1).await.unwrap();
     let is_refused = matches!(node.approvals.consequences(&view).await.first(), Some(Consequence::Refused { .. }));
-    let decided = node.approvals.decide_as_seen((&approver, Hex32([0; 32])), id, Decided::Yes(None), Some(&shown.etag));
+    let decided =
+        node.approvals.decide_as_seen((&approver, Hex32([0; 32])), id, ApproverDecision::Yes(None), Some(&shown.etag));
     let outcome = refusal(decided.await).map(|done| {
         assert_eq!(done.approval.state, ApprovalState::Done);
         done.approval.outcome.and_then(|outcome| Outcome::from_raw(&outcome.code?))

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
-use comity_app::{AppError, ApprovalView, Node, Origin, Simulated};
+use comity_app::{AppError, ApprovalView, Node, Origin, SimulatedRecord};
 use comity_core::approvals::approval::CautionCode;
 use comity_core::messages::reason::Reason;
 use comity_core::records::document::Document;
@@ -311,7 +311,7 @@ impl Run {
     }
 
     /// A policy's preview names the most that a party gains at any time, and no view that it will not have.
-    fn compare_simulation(&mut self, before: &Model, pair: Pair, simulated: &[Simulated]) {
+    fn compare_simulation(&mut self, before: &Model, pair: Pair, simulated: &[SimulatedRecord]) {
         let changes = || simulated.iter().filter(|change| change.record == self.desk.records[pair.0]);
         let held = before.parties[pair.1].holds[pair.0].map(|held| held.view);
         self.promises.push((pair, changes().map(|change| change.after).chain([held]).collect()));

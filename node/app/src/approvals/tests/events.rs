@@ -10,9 +10,9 @@ use comity_store::records::{NewShare, StoredShare};
 use serde_json::json;
 
 use super::rows::{self, OFFICER_KEY, Row, Scene, adopt, approved, request_motion};
-use crate::approvals::view::Decided;
+use crate::approvals::view::ApproverDecision;
 use crate::error::AppError;
-use crate::recalls::take_back::Chosen;
+use crate::recalls::take_back::TakeBackSelection;
 use crate::recalls::take_back_tests::request_policy;
 use crate::test_node::{TestNode, approver, operator, policy_officer};
 
@@ -92,7 +92,7 @@ impl Event {
             Self::TakeBack => {
                 share(node, record, None).await?;
                 for party in both {
-                    let chosen = Chosen::Records([record].into());
+                    let chosen = TakeBackSelection::Records([record].into());
                     approved(node, node.recalls.request_taking_back(author, party, chosen).await).await?;
                 }
             }
@@ -188,7 +188,7 @@ impl Event {
                 let asked = node.pins.ask(&policy_officer(), OFFICER_KEY, &canonical::to_vec(&pins), None).unwrap();
                 let id = node.approvals.ask(asked).await.unwrap().approval.id;
                 node.approvals
-                    .decide_as_seen((&approver(), APPROVER_KEY), &id, Decided::Yes(None), None)
+                    .decide_as_seen((&approver(), APPROVER_KEY), &id, ApproverDecision::Yes(None), None)
                     .await
                     .unwrap();
             }

@@ -8,13 +8,13 @@ use comity_testkit::wait_until;
 use super::events::APPROVER_KEY;
 use super::rows::{self, Row, Scene};
 use super::{table, waiting_share};
-use crate::approvals::view::{BatchDecision, Decided};
+use crate::approvals::view::{ApproverDecision, BatchDecision};
 use crate::error::AppError;
 use crate::recalls::take_back_tests::Partner;
 use crate::test_node::{TestNode, approver};
 
 async fn approve(node: &TestNode, id: &str) -> Result<(), AppError> {
-    let decided = Decided::YesToSet(BatchDecision::default());
+    let decided = ApproverDecision::YesToSet(BatchDecision::default());
     node.approvals.decide_as_seen((&approver(), APPROVER_KEY), id, decided, None).await.map(drop)
 }
 

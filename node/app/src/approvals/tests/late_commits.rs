@@ -14,7 +14,7 @@ use proptest::prelude::*;
 
 use super::table;
 use crate::action::ApprovalRequest;
-use crate::approvals::view::{ApprovalView, BatchDecision, Decided};
+use crate::approvals::view::{ApprovalView, ApproverDecision, BatchDecision};
 use crate::ballots::batches::batch_requests::ProposalToTable;
 use crate::error::AppError;
 use crate::recalls::take_back_tests::Partner;
@@ -63,7 +63,7 @@ impl Case {
     }
 
     async fn refuse(&self) -> Result<ApprovalView, AppError> {
-        self.node.approvals.decide(&approver(), &self.approval, Decided::No("The wrong man.".into())).await
+        self.node.approvals.decide(&approver(), &self.approval, ApproverDecision::No("The wrong man.".into())).await
     }
 
     async fn commit_held(&mut self) {

@@ -18,7 +18,7 @@ use crate::action::ApprovalRequest;
 use crate::approvals::view::BatchDecision;
 use crate::ballots::batches::batch_requests::ProposalToTable;
 use crate::error::AppError;
-use crate::recalls::take_back::Chosen;
+use crate::recalls::take_back::TakeBackSelection;
 use crate::test_node::{TestNode, operator, policy, policy_officer, proposal};
 use crate::{NewDossier, NewGrant, NewReviewReasons, fresh};
 
@@ -274,7 +274,9 @@ pub(super) async fn ask(node: &TestNode, row: Row, scene: &Scene) -> Result<Appr
         Row::ErasureOfReasons => {
             node.approvals.request_erasure_of_reasons(author, &scene.review, "A mistake.".into()).await
         }
-        Row::TakeBack => node.recalls.request_taking_back(author, de, Chosen::Records([record()].into())).await,
+        Row::TakeBack => {
+            node.recalls.request_taking_back(author, de, TakeBackSelection::Records([record()].into())).await
+        }
         Row::Policy => {
             let text = policy("DE", &["discover", "read", "read_sources"]);
             node.policies.request_policy(&policy_officer(), de, text, Some(1)).await

@@ -16,7 +16,7 @@ use serde_json::json;
 use super::events::{APPROVER_KEY, Event};
 use super::rows::{self, Row, Scene};
 use crate::approvals::batch_items::ItemQuery;
-use crate::approvals::view::{BatchDecision, Decided};
+use crate::approvals::view::{ApproverDecision, BatchDecision};
 use crate::recalls::take_back_tests::{Partner, request_policy};
 use crate::rollback_check::serving_state::ServingState;
 use crate::tasks::TaskFilter;
@@ -93,7 +93,7 @@ fn must_succeed(row: Row, event: Event) -> Option<bool> {
 
 /// Returns whether anything was done.
 async fn approve(node: &TestNode, id: &str, etag: &str) -> bool {
-    let decided = Decided::YesToSet(BatchDecision::default());
+    let decided = ApproverDecision::YesToSet(BatchDecision::default());
     let Ok(mut view) = node.approvals.decide_as_seen((&approver(), APPROVER_KEY), id, decided, Some(etag)).await else {
         return false;
     };

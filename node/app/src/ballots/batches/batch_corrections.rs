@@ -7,7 +7,7 @@ use comity_core::values::edtf::PartialDate;
 use comity_core::{RecordId, SpiffeId};
 
 use crate::ballots::batches::BallotBatches;
-use crate::ballots::batches::batch_requests::AskedSet;
+use crate::ballots::batches::batch_requests::BatchRequest;
 use crate::ballots::left_out::{distinct, ensure_class, left_out};
 use crate::ballots::planning::batch_items::ROWS_PER_STEP;
 use crate::boxed::boxed;
@@ -24,7 +24,7 @@ impl BallotBatches {
         author: &SpiffeId,
         ballots: Vec<String>,
         class: BallotClass,
-    ) -> Result<AskedSet, AppError> {
+    ) -> Result<BatchRequest, AppError> {
         let ballots = distinct("ballots", ballots, |digits| self.reader.full_id(digits))?;
         let (mut items, mut left) = (Vec::new(), Vec::new());
         for step in ballots.chunks(ROWS_PER_STEP) {
@@ -61,7 +61,7 @@ impl BallotBatches {
         &self,
         author: &SpiffeId,
         measures: Vec<(EntryId, MeasureId, PartialDate)>,
-    ) -> Result<AskedSet, AppError> {
+    ) -> Result<BatchRequest, AppError> {
         let (mut items, mut left) = (Vec::new(), Vec::new());
         for (entry, measure, ended) in distinct("measures", measures, |(entry, id, _)| (entry.clone(), id.clone()))? {
             match self.requests.check_end(&entry, &measure, ended) {

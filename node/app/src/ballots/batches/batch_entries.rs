@@ -7,7 +7,7 @@ use comity_core::values::canonical;
 use comity_core::{FieldProblem, SpiffeId, Violations};
 
 use crate::ballots::batches::BallotBatches;
-use crate::ballots::batches::batch_requests::AskedSet;
+use crate::ballots::batches::batch_requests::BatchRequest;
 use crate::ballots::left_out::{distinct, ensure_class, left_out};
 use crate::boxed::boxed;
 use crate::error::AppError;
@@ -19,7 +19,7 @@ impl BallotBatches {
     /// # Errors
     /// They are none or too many.
     #[boxed]
-    pub async fn request_reviews(&self, author: &SpiffeId, entries: Vec<EntryId>) -> Result<AskedSet, AppError> {
+    pub async fn request_reviews(&self, author: &SpiffeId, entries: Vec<EntryId>) -> Result<BatchRequest, AppError> {
         self.request_for_entries(author, entries, |entry, _| {
             Ok(CommandAction::Review { entry, command_id: fresh::command_id()? })
         })
@@ -37,7 +37,7 @@ impl BallotBatches {
         entries: Vec<EntryId>,
         ground: Ground,
         statement: String,
-    ) -> Result<AskedSet, AppError> {
+    ) -> Result<BatchRequest, AppError> {
         if ground.annuls() {
             let problem = FieldProblem::NotAllowed.explained("erases the entry's text: table each annulment by itself");
             return Err(Violations::one("ground", problem).into());
@@ -58,7 +58,7 @@ impl BallotBatches {
         author: &SpiffeId,
         entries: Vec<EntryId>,
         item: impl Fn(EntryId, usize) -> Result<CommandAction, AppError> + Send,
-    ) -> Result<AskedSet, AppError> {
+    ) -> Result<BatchRequest, AppError> {
         let (mut items, mut left) = (Vec::new(), Vec::new());
         for entry in distinct("entries", entries, EntryId::clone)? {
             let checked = self.planner.listed_entry(&entry).and_then(|listed| item(listed.id, items.len()));
@@ -80,7 +80,7 @@ impl BallotBatches {
         author: &SpiffeId,
         ballots: Vec<String>,
         reason: String,
-    ) -> Result<AskedSet, AppError> {
+    ) -> Result<BatchRequest, AppError> {
         let ballots = distinct("ballots", ballots, |digits| self.reader.full_id(digits))?;
         let (mut items, mut left) = (Vec::new(), Vec::new());
         for named in self.reader.named_ballots(&ballots).await? {

@@ -27,13 +27,13 @@ use crate::policies::annulled::Amends;
 
 /// A requested set.
 #[derive(Debug, Clone)]
-pub struct AskedSet {
+pub struct BatchRequest {
     /// `None` if everything is left out.
     pub asked: Option<ApprovalRequest>,
     pub left_out: Vec<LeftOut>,
 }
 
-impl AskedSet {
+impl BatchRequest {
     pub(crate) fn commands(&self) -> &[CommandAction] {
         self.asked.as_ref().map_or(&[], |asked| asked.action.commands())
     }
@@ -95,13 +95,17 @@ impl BallotBatches {
         author: &SpiffeId,
         items: Vec<CommandAction>,
         left_out: Vec<LeftOut>,
-    ) -> Result<AskedSet, AppError> {
+    ) -> Result<BatchRequest, AppError> {
         let asked = if items.is_empty() { None } else { Some(self.request_batch(author, items)?) };
-        Ok(AskedSet { asked, left_out })
+        Ok(BatchRequest { asked, left_out })
     }
 
     /// Moves each item of a set that has a refusal to those that are left out. `refusals` are in the order of the items.
-    pub(crate) async fn leave_out(&self, set: &mut AskedSet, refusals: Vec<Option<AppError>>) -> Result<(), AppError> {
+    pub(crate) async fn leave_out(
+        &self,
+        set: &mut BatchRequest,
+        refusals: Vec<Option<AppError>>,
+    ) -> Result<(), AppError> {
         let Some(ApprovalRequest { author, action: Action::Set(action), .. }) = &set.asked else { return Ok(()) };
         if refusals.iter().all(Option::is_none) {
             return Ok(());
@@ -132,7 +136,7 @@ impl BallotBatches {
         &self,
         author: &SpiffeId,
         proposals: Vec<ProposalToTable>,
-    ) -> Result<AskedSet, AppError> {
+    ) -> Result<BatchRequest, AppError> {
         let proposals = distinct("proposals", proposals, |proposal| proposal.id)?;
         let (mut items, mut left, mut amended) = (Vec::new(), Vec::new(), BTreeSet::new());
         for step in proposals.chunks(ROWS_PER_STEP) {
@@ -206,7 +210,7 @@ impl BallotBatches {
         choice: Choice,
         reason: Option<String>,
         correct: bool,
-    ) -> Result<AskedSet, AppError> {
+    ) -> Result<BatchRequest, AppError> {
         let ballots = distinct("ballots", ballots, |digits| self.reader.full_id(digits))?;
         let found = self.reader.named_ballots(&ballots).await?;
         let (mut items, mut left) = (Vec::new(), Vec::new());
@@ -252,7 +256,7 @@ impl BallotBatches {
         &self,
         author: &SpiffeId,
         measures: Vec<(EntryId, Measure)>,
-    ) -> Result<AskedSet, AppError> {
+    ) -> Result<BatchRequest, AppError> {
         let measures = distinct("measures", measures, canonical::to_vec)?;
         let (mut items, mut left, mut ids) = (Vec::new(), Vec::new(), BTreeSet::new());
         for (entry, measure) in measures {

@@ -18,7 +18,7 @@ use comity_core::subjects::subject::SourceRecord;
 use comity_core::{RecordId, SpiffeId};
 
 use crate::ballots::BallotView;
-use crate::ballots::batches::batch_requests::AskedSet;
+use crate::ballots::batches::batch_requests::BatchRequest;
 use crate::ballots::cautions::BallotCautions;
 use crate::ballots::planning::batch_items::text_digests;
 use crate::ballots::proposals::{proposal_of, tabled_by};
@@ -266,7 +266,7 @@ impl BallotCautions {
     /// # Errors
     /// A store cannot be read.
     #[boxed]
-    pub async fn leave_out_annulled(&self, author: &SpiffeId, set: &mut AskedSet) -> Result<(), AppError> {
+    pub async fn leave_out_annulled(&self, author: &SpiffeId, set: &mut BatchRequest) -> Result<(), AppError> {
         let Some(Action::Set(action)) = set.asked.as_ref().map(|asked| &asked.action) else { return Ok(()) };
         if self.consensus.read(annulled_origins).is_empty() {
             return Ok(());

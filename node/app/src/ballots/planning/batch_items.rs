@@ -15,9 +15,9 @@ use comity_store::records::StoredRecord;
 use crate::ballots::planning::BallotPlanner;
 use crate::ballots::planning::plans::{CommandPlan, Draft};
 use crate::ballots::proposals::proposal_of;
-use crate::ballots::submission::commands::Prepared;
+use crate::ballots::submission::commands::UnsignedCommand;
 use crate::error::{AppError, InternalError};
-use crate::plan::{ActionObstacle, Planned};
+use crate::plan::{ActionObstacle, PlanResult};
 
 /// How many records or texts are read in one step.
 pub(crate) const ROWS_PER_STEP: usize = 200;
@@ -54,7 +54,7 @@ impl BatchItem {
         self.part.as_ref().map_or("", |part| part.subject.primary_name())
     }
 
-    pub(crate) fn prepared(&self) -> Option<&Prepared> {
+    pub(crate) fn prepared(&self) -> Option<&UnsignedCommand> {
         if let Next::Planned(CommandPlan::Submit(prepared)) = &self.next { Some(prepared) } else { None }
     }
 
@@ -69,7 +69,7 @@ pub(crate) fn may_still_commit(state: ItemState, obstacle: &AppError) -> bool {
 }
 
 /// What was read for the items of one step.
-struct Loaded {
+struct LoadedItems {
     rows: BTreeMap<RecordId, StoredRecord>,
     views: BTreeMap<RecordId, Views>,
     texts: HashMap<Hex32, PublicText>,
@@ -128,12 +128,12 @@ impl BallotPlanner {
         Ok(items)
     }
 
-    async fn load(&self, step: &[(usize, &CommandAction)]) -> Result<Loaded, AppError> {
+    async fn load(&self, step: &[(usize, &CommandAction)]) -> Result<LoadedItems, AppError> {
         let ids: Vec<RecordId> = step.iter().flat_map(|(_, action)| action.about().records).collect();
         let digests: Vec<Hex32> =
             self.consensus.read(|list| step.iter().flat_map(|(_, action)| text_digests(list, action)).collect());
         let rows = self.store.records().get_many(&ids).await.map_err(InternalError::Store)?;
-        Ok(Loaded {
+        Ok(LoadedItems {
             rows: rows.into_iter().map(|row| (row.id, row)).collect(),
             views: self.store.outbox().views(&ids).await.map_err(InternalError::Store)?,
             texts: self.consensus.public_texts(&digests).await.map_err(InternalError::List)?,
@@ -141,7 +141,7 @@ impl BallotPlanner {
     }
 
     /// INVARIANT: an item is submitted only with the texts that it had at the request, which are those that the approver was shown.
-    async fn plan_item(&self, set: &BatchAction, item: &BatchItem, draft: Draft<'_>) -> Planned<CommandPlan> {
+    async fn plan_item(&self, set: &BatchAction, item: &BatchItem, draft: Draft<'_>) -> PlanResult<CommandPlan> {
         let planned = self.plan_open(&item.action, draft).await;
         // A command that was submitted may take effect anyway, so the rules must decide it.
         let entry = self.changed_entry(set, &item.action).filter(|_| item.state == ItemState::Waiting);

@@ -12,13 +12,13 @@ use comity_store::records::StoredRecord;
 use crate::action::ApprovalRequest;
 use crate::ballots::planning::BallotPlanner;
 use crate::ballots::proposals::proposal_of;
-use crate::ballots::submission::commands::Prepared;
+use crate::ballots::submission::commands::UnsignedCommand;
 use crate::error::{AppError, InternalError};
-use crate::plan::{ActionObstacle, PlanContext, Planned};
+use crate::plan::{ActionObstacle, PlanContext, PlanResult};
 
 /// What approving a command would do.
 pub(crate) enum CommandPlan {
-    Submit(Box<Prepared>),
+    Submit(Box<UnsignedCommand>),
     /// An earlier attempt reached the log. Only its result is not stored.
     Accepted(InLog),
 }
@@ -50,7 +50,7 @@ impl BallotPlanner {
         Ok(ApprovalRequest::new(author, action, summary, None))
     }
 
-    pub(crate) async fn plan(&self, occasion: PlanContext<'_>, action: &CommandAction) -> Planned<CommandPlan> {
+    pub(crate) async fn plan(&self, occasion: PlanContext<'_>, action: &CommandAction) -> PlanResult<CommandPlan> {
         let mut row = None;
         let mut views = None;
         if let CommandAction::Table { proposal, .. } = action {
@@ -69,7 +69,7 @@ impl BallotPlanner {
     }
 
     /// Plans a command of which an earlier attempt may have reached the log.
-    pub(super) async fn plan_open(&self, action: &CommandAction, draft: Draft<'_>) -> Planned<CommandPlan> {
+    pub(super) async fn plan_open(&self, action: &CommandAction, draft: Draft<'_>) -> PlanResult<CommandPlan> {
         if let Some(accepted) = self.accepted(action).await? {
             return Ok(CommandPlan::Accepted(accepted));
         }
@@ -85,7 +85,7 @@ impl BallotPlanner {
         }
     }
 
-    async fn plan_anew(&self, action: &CommandAction, draft: Draft<'_>) -> Planned<Prepared> {
+    async fn plan_anew(&self, action: &CommandAction, draft: Draft<'_>) -> PlanResult<UnsignedCommand> {
         if let CommandAction::Table { version, amends, command_id, salt, .. } = action {
             let row = draft.row.ok_or(AppError::NotFound("record"))?;
             self.plan_tabling(row, *version, amends.as_ref()).await?;
@@ -113,7 +113,7 @@ impl BallotPlanner {
         row: &StoredRecord,
         version: VersionId,
         amends: Option<&EntryId>,
-    ) -> Planned<()> {
+    ) -> PlanResult<()> {
         self.check_tabling(row, version, amends).await?;
         match amends {
             Some(entry) => self.ensure_present_base(row.id, entry).await,
@@ -129,7 +129,7 @@ impl BallotPlanner {
         row: &StoredRecord,
         version: VersionId,
         amends: Option<&EntryId>,
-    ) -> Planned<()> {
+    ) -> PlanResult<()> {
         self.record_sharing.ensure_version_may_leave(row, version)?;
         let proposal = proposal_of(row)?;
         self.check_new_ballot(row.id, amends)?;
@@ -145,7 +145,7 @@ impl BallotPlanner {
     }
 
     /// INVARIANT: an amendment does not undo another one unless a person has seen that.
-    async fn ensure_present_base(&self, id: RecordId, entry: &EntryId) -> Planned<()> {
+    async fn ensure_present_base(&self, id: RecordId, entry: &EntryId) -> PlanResult<()> {
         let Some(changes) = self.outdated_base(id, entry).await? else { return Ok(()) };
         let problem = format!(
             "{changes}. Tabling it can undo that: make a new draft, or bring this one up to date and run \

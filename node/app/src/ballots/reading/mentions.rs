@@ -36,16 +36,16 @@ struct StillNamed {
 }
 
 /// Where the texts of one entry have a name.
-struct Named {
+struct NameMentions {
     passages: BTreeSet<Hex32>,
     words: Option<NameDigests>,
 }
 
 impl StillNamed {
-    fn into_entries(mut self) -> impl Iterator<Item = (EntryId, Named)> {
+    fn into_entries(mut self) -> impl Iterator<Item = (EntryId, NameMentions)> {
         self.passages.into_iter().map(move |(id, passages)| {
             let words = self.words.remove(&id);
-            (id, Named { passages, words })
+            (id, NameMentions { passages, words })
         })
     }
 }
@@ -74,7 +74,7 @@ impl BallotReader {
         let since = self.consensus.read(|list| list.entry(annulled)?.history.last().copied()).unwrap_or_default();
         let mut note =
             StillNamed { annulled: annulled.clone(), since, passages: BTreeMap::new(), words: BTreeMap::new() };
-        for (id, Named { passages, words }) in self.mentions(&mention_in(annulled, texts.iter())).await? {
+        for (id, NameMentions { passages, words }) in self.mentions(&mention_in(annulled, texts.iter())).await? {
             note.words.extend(words.map(|words| (id.clone(), words)));
             note.passages.insert(id, passages);
         }
@@ -144,14 +144,14 @@ impl BallotReader {
         Ok(found)
     }
 
-    async fn has_name(&self, text: Hex32, named: &Named) -> Result<bool, AppError> {
+    async fn has_name(&self, text: Hex32, named: &NameMentions) -> Result<bool, AppError> {
         let Ok(part) = PublicPart::from_json(&self.agreed_list.public_bytes(text).await?) else { return Ok(false) };
         Ok(named.words.as_ref().is_some_and(|words| words.are_in(&part))
             || Mention::passages(&part).any(|passage| named.passages.contains(&digest(passage))))
     }
 
     /// Reads every text that is kept of every entry.
-    async fn mentions(&self, mention: &Mention) -> Result<BTreeMap<EntryId, Named>, AppError> {
+    async fn mentions(&self, mention: &Mention) -> Result<BTreeMap<EntryId, NameMentions>, AppError> {
         let mut found = BTreeMap::new();
         let mut after = None;
         loop {
@@ -172,7 +172,8 @@ impl BallotReader {
                     Vec::from_iter(digests.iter().filter_map(|it| PublicPart::from_json(&texts.get(it)?.bytes).ok()));
                 let passages = BTreeSet::from_iter(parts.iter().flat_map(|it| mention.in_text(it)).map(digest));
                 if !passages.is_empty() {
-                    found.insert(id, Named { passages, words: Some(mention.digests_in(&parts, fresh::salt()?)) });
+                    found
+                        .insert(id, NameMentions { passages, words: Some(mention.digests_in(&parts, fresh::salt()?)) });
                 }
                 tokio::task::yield_now().await;
             }

@@ -6,7 +6,7 @@ use comity_core::messages::reason::Reason;
 use comity_core::{Envelope, FieldProblem};
 
 use crate::ballots::reading::BallotReader;
-use crate::ballots::{BallotView, Tabled, subject_name};
+use crate::ballots::{BallotView, TabledBytes, subject_name};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::records::short;
@@ -75,7 +75,7 @@ impl BallotReader {
     }
 
     /// The bytes from which a ballot's id is computed.
-    pub(crate) async fn tabled(&self, ballot: &Ballot) -> Result<Tabled, AppError> {
+    pub(crate) async fn tabled(&self, ballot: &Ballot) -> Result<TabledBytes, AppError> {
         let missing = || InternalError::Corrupt { what: "command log", problem: format!("no leaf {}", ballot.leaf) };
         let envelope = match self.consensus.envelope(ballot.leaf).await {
             Err(error) if MissingSegment::of(&error).is_some() => {
@@ -87,7 +87,7 @@ impl BallotReader {
         let envelope = Envelope::from_bytes(&envelope)
             .map_err(|e| InternalError::Corrupt { what: "command log", problem: e.to_string() })?;
         let text = self.consensus.public_text(ballot.public_part).await.map_err(InternalError::List)?;
-        Ok(Tabled { payload: envelope.payload, text })
+        Ok(TabledBytes { payload: envelope.payload, text })
     }
 
     /// Ballots tabled before leaf `below` of the command log, newest first. New ballots do not shift later pages.

@@ -10,7 +10,7 @@ use comity_core::signatures::dsse::EnvelopeSignature;
 use crate::ballots::left_out::{distinct, ensure_class, left_out};
 use crate::ballots::reading::named::NamedBallot;
 use crate::ballots::reading::views::text_missing;
-use crate::ballots::requests::BallotRequests;
+use crate::ballots::requests::UnsignedCommand;
 use crate::ballots::submission::commands::UnsignedCommand;
 use crate::boxed::boxed;
 use crate::error::AppError;
@@ -58,7 +58,7 @@ impl BallotRequests {
             });
             if let Ok(Some(ballot)) = &lacking {
                 match self.acknowledgement(who, ballot, signed) {
-                    Ok((command, people)) => commands.push((results.len(), Prepared::from(command), people)),
+                    Ok((command, people)) => commands.push((results.len(), UnsignedCommand::from(command), people)),
                     // The person signed others, and could not check this one.
                     Err(error) if is_signed && error.reason() == Reason::SignatureMissing => lacking = Err(error),
                     Err(error) => return Err(error),

@@ -10,7 +10,7 @@ use crate::action::ApprovalRequest;
 use crate::ballots::BallotView;
 use crate::ballots::planning::preconditions::silence;
 use crate::ballots::requests::BallotRequests;
-use crate::ballots::submission::commands::Prepared;
+use crate::ballots::submission::commands::UnsignedCommand;
 use crate::boxed::boxed;
 use crate::error::AppError;
 use crate::fresh;
@@ -31,7 +31,7 @@ impl BallotRequests {
         if self.lacks_acknowledgement(&ballot)? {
             self.reader.ensure_text(&ballot).await?;
             let (command, people) = self.acknowledgement(who, &ballot, signed)?;
-            match self.submitter.submit(Prepared::from(command), people).await {
+            match self.submitter.submit(UnsignedCommand::from(command), people).await {
                 // Another person was faster.
                 Ok(_) | Err(AppError::Refused(Refusal::Acknowledged(_))) => {}
                 Err(error) => return Err(error),

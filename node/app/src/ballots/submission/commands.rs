@@ -21,7 +21,7 @@ use crate::plan::changed;
 
 /// A command that is ready to be signed.
 #[derive(Debug, Clone)]
-pub(crate) struct Prepared {
+pub(crate) struct UnsignedCommand {
     pub(crate) command: Command,
     /// The text that it tables, if any.
     pub(crate) text: Option<PublicText>,
@@ -36,13 +36,13 @@ pub(super) enum Company {
     Batch,
 }
 
-impl From<Command> for Prepared {
+impl From<Command> for UnsignedCommand {
     fn from(command: Command) -> Self {
         Self { command, text: None, signatures: Vec::new() }
     }
 }
 
-impl Prepared {
+impl UnsignedCommand {
     /// The hash of its payload. For a tabling, that is the id of the ballot.
     pub(crate) fn hash(&self) -> Hex32 {
         Hex32(sha256(&self.command.to_payload()))
@@ -61,7 +61,7 @@ impl Prepared {
 
 impl BallotSubmitter {
     /// Builds the command for an action.
-    pub(crate) async fn prepare(&self, action: &CommandAction) -> Result<Prepared, AppError> {
+    pub(crate) async fn prepare(&self, action: &CommandAction) -> Result<UnsignedCommand, AppError> {
         let (federation, member) = (self.members.genesis.federation(), self.members.member());
         let command = match action.clone() {
             CommandAction::Table { proposal, version, amends, command_id, salt } => {
@@ -116,7 +116,7 @@ impl BallotSubmitter {
         version: VersionId,
         amends: Option<EntryId>,
         (command_id, salt): (CommandId, Hex32),
-    ) -> Result<Prepared, AppError> {
+    ) -> Result<UnsignedCommand, AppError> {
         let views = views.filter(|views| views.version == version && row.version == version);
         let views = views.ok_or_else(|| changed(row.id))?;
         let public_part = proposal_of(row)?.public_part();
@@ -131,7 +131,7 @@ impl BallotSubmitter {
         (text, version): (PublicText, DocumentVersion),
         commitments: Vec<Hex32>,
         command_id: CommandId,
-    ) -> Prepared {
+    ) -> UnsignedCommand {
         let command = Command::Table(Table {
             federation: self.members.genesis.federation(),
             command_id,
@@ -141,11 +141,11 @@ impl BallotSubmitter {
             commitments,
             text_version: version.declared(),
         });
-        Prepared { command, text: Some(text), signatures: Vec::new() }
+        UnsignedCommand { command, text: Some(text), signatures: Vec::new() }
     }
 
     /// Refuses a command that is malformed or unknown to the rules version in force, before a second person is asked.
-    pub(crate) fn ensure_form(&self, prepared: &Prepared) -> Result<(), AppError> {
+    pub(crate) fn ensure_form(&self, prepared: &UnsignedCommand) -> Result<(), AppError> {
         self.consensus.read(|list| list.ensure_rules_know(&prepared.command))?;
         // INVARIANT: the decision key signs nothing that is not approved. The check of the form verifies no signature.
         let blank = EnvelopeSignature { keyid: KeyId::of(&self.members.keys().decision.verifying_key()), sig: [0; 64] };
@@ -165,7 +165,11 @@ impl BallotSubmitter {
     }
 
     /// Signs and submits a command, and returns its leaf.
-    pub(crate) async fn submit(&self, prepared: Prepared, people: Vec<EnvelopeSignature>) -> Result<u64, AppError> {
+    pub(crate) async fn submit(
+        &self,
+        prepared: UnsignedCommand,
+        people: Vec<EnvelopeSignature>,
+    ) -> Result<u64, AppError> {
         // A signed acknowledgement has no approval, and may be sent again.
         if let Some(leaf) = self.accepted_before(&prepared.command).await? {
             return Ok(leaf);
@@ -185,7 +189,7 @@ impl BallotSubmitter {
 
     pub(super) async fn sign_and_submit(
         &self,
-        prepared: &Prepared,
+        prepared: &UnsignedCommand,
         people: Vec<EnvelopeSignature>,
         company: Company,
     ) -> Result<u64, AppError> {
@@ -284,7 +288,7 @@ pub(crate) fn key_command(
     payload_type: &str,
     payload: &str,
     signatures: &[KeySignature],
-) -> Result<Prepared, AppError> {
+) -> Result<UnsignedCommand, AppError> {
     let known = Command::from_payload(payload_type, payload.as_bytes());
     let command =
         known.ok_or_else(|| Violations::one("command.payload_type", FieldProblem::invalid("is no command's")))?;
@@ -305,5 +309,5 @@ pub(crate) fn key_command(
         Ok(EnvelopeSignature { keyid: signature.keyid, sig })
     };
     let signatures = signatures.iter().enumerate().map(read).collect::<Result<_, Violations>>()?;
-    Ok(Prepared { command, text: None, signatures })
+    Ok(UnsignedCommand { command, text: None, signatures })
 }

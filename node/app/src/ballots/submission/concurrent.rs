@@ -5,7 +5,7 @@ use comity_core::signatures::dsse::EnvelopeSignature;
 use futures::future::join_all;
 
 use crate::ballots::submission::BallotSubmitter;
-use crate::ballots::submission::commands::{Company, Prepared};
+use crate::ballots::submission::commands::{Company, UnsignedCommand};
 use crate::error::AppError;
 
 /// How often a command is submitted while the nodes are too busy for it. Each time can take 15 seconds.
@@ -14,7 +14,7 @@ const BUSY_ATTEMPTS_MAX: usize = 40;
 const BUSY_PAUSE: std::time::Duration = std::time::Duration::from_secs(2);
 
 /// The results of [`BallotSubmitter::submit_all`].
-pub(crate) struct Submitted<K> {
+pub(crate) struct SubmissionResults<K> {
     /// The commands that are decided: accepted at a leaf, or refused.
     pub(crate) decided: Vec<(K, Result<u64, AppError>)>,
     /// Why the others are not.
@@ -26,9 +26,9 @@ impl BallotSubmitter {
     /// stop them. The same command is accepted only once. [`Self::get_ready_for`] comes before it.
     pub(crate) async fn submit_all<K: Send + Sync>(
         &self,
-        mut open: Vec<(K, Prepared, Vec<EnvelopeSignature>)>,
-    ) -> Submitted<K> {
-        let mut submitted = Submitted { decided: Vec::new(), stopped: None };
+        mut open: Vec<(K, UnsignedCommand, Vec<EnvelopeSignature>)>,
+    ) -> SubmissionResults<K> {
+        let mut submitted = SubmissionResults { decided: Vec::new(), stopped: None };
         for _ in 0..BUSY_ATTEMPTS_MAX {
             let applied_before = self.agreed_list.commands_applied();
             let mut attempts = Vec::new();

@@ -18,7 +18,7 @@ use crate::records::cautions::RecordCautions;
 use crate::records::notes::stored::is_within;
 
 /// Terms on which a party has or last had a record, and which differ from the new ones.
-struct Replaced {
+struct TermsReplacement {
     caution: CautionCode,
     /// The marking of the version to which the terms applied. `None` for the terms of the present share.
     marking: Option<Marking>,
@@ -78,7 +78,7 @@ impl RecordCautions {
         records: &[RecordId],
         parties: &[MemberId],
         new: &ShareTerms,
-    ) -> Result<Vec<Replaced>, AppError> {
+    ) -> Result<Vec<TermsReplacement>, AppError> {
         let with_lost_shares =
             BTreeSet::from_iter(self.store.records().lost_shares().await.map_err(InternalError::Store)?);
         let mut found = Vec::new();
@@ -146,7 +146,7 @@ impl RecordCautions {
     }
 }
 
-fn of_share(record: RecordId, party: MemberId, terms: ShareTerms) -> Replaced {
+fn of_share(record: RecordId, party: MemberId, terms: ShareTerms) -> TermsReplacement {
     let caution = CautionCode::ReplacesTerms {
         record,
         party,
@@ -155,7 +155,7 @@ fn of_share(record: RecordId, party: MemberId, terms: ShareTerms) -> Replaced {
         until: terms.until,
         purpose: terms.purpose.unwrap_or_default().text,
     };
-    Replaced { caution, marking: None, is_higher: false }
+    TermsReplacement { caution, marking: None, is_higher: false }
 }
 
 fn of_kept(
@@ -164,11 +164,11 @@ fn of_kept(
     kept: EndedTerms,
     purpose: Option<Purpose>,
     marking: Marking,
-) -> Replaced {
+) -> TermsReplacement {
     let EndedTerms { has_purpose, intended_use, until, .. } = kept;
     let purpose = purpose.unwrap_or_default().text;
     let caution = CautionCode::ReplacesTerms { record: row.id, party, purpose, has_purpose, intended_use, until };
-    Replaced { caution, is_higher: !is_within(&marking, row.document.marking()), marking: Some(marking) }
+    TermsReplacement { caution, is_higher: !is_within(&marking, row.document.marking()), marking: Some(marking) }
 }
 
 #[cfg(test)]
@@ -177,7 +177,7 @@ mod tests {
     use comity_core::testing::member;
 
     use super::*;
-    use crate::Decided;
+    use crate::ApproverDecision;
     use crate::onward::NewGrant;
     use crate::recalls::take_back_tests::request_taking_back;
     use crate::test_node::{TestNode, approver, operator, proposal};
@@ -188,7 +188,7 @@ mod tests {
             node.records.sharing.request_share(&operator(), vec![(record, None)], vec![member("DE")], until).await;
         let id = node.approvals.ask(asked.unwrap()).await.unwrap().approval.id;
         let cautions = node.approvals.approval(&approver(), &id).await.unwrap().warnings.cautions;
-        node.approvals.decide(&approver(), &id, Decided::Yes(None)).await.unwrap();
+        node.approvals.decide(&approver(), &id, ApproverDecision::Yes(None)).await.unwrap();
         cautions.iter().find_map(|it| if let CautionCode::ReplacesTerms { until, .. } = it { *until } else { None })
     }
 
@@ -219,7 +219,7 @@ mod tests {
         let id =
             node.approvals.ask(node.onward.request_grant(&operator(), grant).await.unwrap()).await.unwrap().approval.id;
         let cautions = node.approvals.approval(&approver(), &id).await.unwrap().warnings.cautions;
-        node.approvals.decide(&approver(), &id, Decided::Yes(None)).await.unwrap();
+        node.approvals.decide(&approver(), &id, ApproverDecision::Yes(None)).await.unwrap();
         cautions.into_iter().find_map(|it| match it {
             CautionCode::ReplacesTerms { purpose, .. } => Some(purpose),
             _ => None,

@@ -56,7 +56,7 @@ pub enum DraftWritten {
     Refused(AppError),
 }
 
-enum Checked {
+enum CheckedDraft {
     /// A new draft. An amendment comes with the present text of its entry.
     New(Box<NewRecord>, Option<Base>),
     Revised(Box<(RecordId, VersionId, Revision)>),
@@ -103,16 +103,16 @@ impl RecordEditor {
         for result in checked {
             results.push(match result {
                 Err(error) => DraftWritten::Refused(error),
-                Ok(Checked::Existing(id)) => DraftWritten::Existing(id),
-                Ok(Checked::Erased(id)) => DraftWritten::Erased(id),
+                Ok(CheckedDraft::Existing(id)) => DraftWritten::Existing(id),
+                Ok(CheckedDraft::Erased(id)) => DraftWritten::Erased(id),
                 Ok(_) if !is_stored => DraftWritten::Valid,
-                Ok(Checked::New(record, base)) => {
+                Ok(CheckedDraft::New(record, base)) => {
                     bases.extend(base.map(|base| (record.id, base)));
                     let stored = DraftWritten::Stored { id: record.id, version: record.version };
                     new.push(*record);
                     stored
                 }
-                Ok(Checked::Revised(revision)) => {
+                Ok(CheckedDraft::Revised(revision)) => {
                     let stored = DraftWritten::Stored { id: revision.0, version: revision.2.version };
                     revised.push(*revision);
                     stored
@@ -166,7 +166,7 @@ impl RecordEditor {
         (key, of_erased): (&str, &[SpiffeId]),
         amends: Option<&(EntryId, Hex32)>,
         document: &[u8],
-    ) -> Result<Checked, AppError> {
+    ) -> Result<CheckedDraft, AppError> {
         let base = match amends {
             Some((entry, text_sha256)) => Some(self.unchanged_base(entry, *text_sha256).await?),
             None => None,
@@ -175,13 +175,13 @@ impl RecordEditor {
         let drafts = self.drafts_of_key(author, key).await.map_err(InternalError::Store)?;
         for &(id, is_erased) in &drafts {
             if !is_erased && ensure_not_taken_back(&self.visibility.own_row(author, id).await?).is_ok() {
-                return Ok(Checked::Existing(id));
+                return Ok(CheckedDraft::Existing(id));
             }
         }
         for other in of_erased {
             for (id, is_erased) in self.drafts_of_key(other, key).await.map_err(InternalError::Store)? {
                 if is_erased && self.visibility.may_know(author, id).await? {
-                    return Ok(Checked::Erased(id));
+                    return Ok(CheckedDraft::Erased(id));
                 }
             }
         }
@@ -190,7 +190,7 @@ impl RecordEditor {
             return Err(Violations::one("key", FieldProblem::invalid(problem)).into());
         }
         let request_id = Some(RequestId::of_document(request_text(drafts.len(), key), &document));
-        Ok(Checked::New(Box::new(NewRecord { request_id, ..self.new_record(author, document)? }), base))
+        Ok(CheckedDraft::New(Box::new(NewRecord { request_id, ..self.new_record(author, document)? }), base))
     }
 
     async fn check_revision(
@@ -200,7 +200,7 @@ impl RecordEditor {
         expected: VersionId,
         is_whole: bool,
         document: &[u8],
-    ) -> Result<Checked, AppError> {
+    ) -> Result<CheckedDraft, AppError> {
         let before = self.visibility.own_row(author, id).await?;
         let Document::Proposal(old) = &before.document else {
             return Err(AppError::NotFound(id.kind().as_str()));
@@ -220,7 +220,7 @@ impl RecordEditor {
         let document = self.stored_if_unchanged(&before.document, document).await;
         before.expect_no_share_ends(&document, comity_system::now())?;
         let NewRecord { version, document, author, at, salts, .. } = self.new_record(author, document)?;
-        Ok(Checked::Revised(Box::new((id, expected, Revision { version, document, author, at, salts }))))
+        Ok(CheckedDraft::Revised(Box::new((id, expected, Revision { version, document, author, at, salts }))))
     }
 }
 

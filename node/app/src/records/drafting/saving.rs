@@ -12,7 +12,7 @@ use crate::fresh;
 use crate::records::drafting::RecordEditor;
 use crate::records::reading::shown::ShownRecord;
 use crate::records::view::RecordView;
-use crate::repeated::{Created, create_once};
+use crate::repeated::{CreatedResource, create_once};
 
 /// What an edit does if the record is shared.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -56,8 +56,8 @@ impl RecordEditor {
             |request_id| async move { Ok(self.store.records().create(NewRecord { request_id, ..new }).await?) };
         let row = match create_once::<_, RecordId, _>(&self.store, author, RequestKind::Record, request, create).await?
         {
-            Created::Now(row) => row,
-            Created::Before(id) => self.visibility.own_row(author, id).await?,
+            CreatedResource::Now(row) => row,
+            CreatedResource::Before(id) => self.visibility.own_row(author, id).await?,
         };
         self.show_own(author, row).await
     }

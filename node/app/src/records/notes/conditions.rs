@@ -22,7 +22,7 @@ impl Note for Conditions {
 }
 
 /// For each record, the parties that a policy would give more of it, with the caps that prevent that.
-type Widened = BTreeMap<RecordId, Vec<(MemberId, Option<Cap>)>>;
+type WidenedAccess = BTreeMap<RecordId, Vec<(MemberId, Option<Cap>)>>;
 
 impl RecordNotes {
     /// Adds or removes a condition. The record keeps its version, so no partner notices it.
@@ -111,10 +111,10 @@ impl RecordNotes {
         Ok(())
     }
 
-    async fn widened_with_conditions(&self, action: &PolicyAction) -> Result<Widened, AppError> {
+    async fn widened_with_conditions(&self, action: &PolicyAction) -> Result<WidenedAccess, AppError> {
         let notes = self.store.notes().in_force(Conditions::KIND).await.map_err(InternalError::Store)?;
         let with_conditions = Vec::from_iter(notes.iter().filter_map(|note| note.matter.parse().ok()));
-        let mut widened = Widened::new();
+        let mut widened = WidenedAccess::new();
         for (record, party, cap) in self.policies.gains_among(action, &with_conditions).await? {
             widened.entry(record).or_default().push((party, cap));
         }

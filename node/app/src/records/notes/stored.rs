@@ -93,11 +93,11 @@ impl Note for JoinedByName {
 /// One page of an export. Its key is the export's name.
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(crate) struct Exported {
+pub(crate) struct ExportedPage {
     pub(crate) drafts: Vec<RecordId>,
 }
 
-impl Note for Exported {
+impl Note for ExportedPage {
     const KIND: NoteKind = NoteKind::Exported;
 }
 

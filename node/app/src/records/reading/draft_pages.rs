@@ -10,7 +10,7 @@ use comity_store::records::{LIST_MAX_ROWS, StoredRecord};
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::records::notes::stored::{Exported, LeftOut};
+use crate::records::notes::stored::{ExportedPage, LeftOut};
 use crate::records::reading::RecordReader;
 use crate::records::reading::shown::ShownRecord;
 use crate::records::view::RecordView;
@@ -80,7 +80,7 @@ impl RecordReader {
     /// The store cannot be written.
     #[boxed]
     pub async fn note_export(&self, person: &SpiffeId, name: &str, drafts: Vec<RecordId>) -> Result<(), AppError> {
-        self.notes.add_notes(person, vec![(name.to_owned(), Exported { drafts })]).await
+        self.notes.add_notes(person, vec![(name.to_owned(), ExportedPage { drafts })]).await
     }
 
     /// Remembers that a filter has left out those of these drafts that the person may see.
@@ -109,7 +109,7 @@ impl RecordReader {
     /// The store cannot be read.
     #[boxed]
     pub async fn exported(&self, name: &str) -> Result<Vec<RecordId>, AppError> {
-        let pages = self.notes.notes::<Exported>(name, Proposal::MAX_DRAFTS).await?;
+        let pages = self.notes.notes::<ExportedPage>(name, Proposal::MAX_DRAFTS).await?;
         let ids: BTreeSet<RecordId> = pages.into_iter().flat_map(|page| page.drafts).collect();
         Ok(ids.into_iter().take(Proposal::MAX_DRAFTS).collect())
     }

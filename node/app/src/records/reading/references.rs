@@ -24,7 +24,7 @@ pub(crate) struct Readable {
 }
 
 /// What is known of some records and a case.
-pub(crate) struct Concerning {
+pub(crate) struct ReferenceFacts {
     /// The records that refer to the case.
     pub(crate) found: BTreeSet<RecordId>,
     /// The records that could refer to a case, and that are gone or hidden.
@@ -38,7 +38,7 @@ impl RecordReader {
         person: &SpiffeId,
         records: BTreeSet<RecordId>,
         case: &BTreeSet<String>,
-    ) -> Result<Concerning, AppError> {
+    ) -> Result<ReferenceFacts, AppError> {
         let mut references = BTreeMap::<RecordId, Vec<LinkTarget>>::new();
         let mut unread = records.clone();
         for _ in 0..STEPS_MAX {
@@ -65,7 +65,7 @@ impl RecordReader {
         // A partner's recall is no copy that could be read. Its task names the recalled record, too.
         let is_unreadable =
             |id: &RecordId| can_refer(*id) && id.kind() != RecordKind::Recall && !references.contains_key(id);
-        Ok(Concerning { found, unreadable: records.into_iter().filter(is_unreadable).collect() })
+        Ok(ReferenceFacts { found, unreadable: records.into_iter().filter(is_unreadable).collect() })
     }
 
     /// Those of these own records and copies that the person may see.

@@ -41,7 +41,7 @@ pub struct ShownRecord {
     /// The record that it answers.
     pub about: Option<RecordId>,
     pub origin: Origin,
-    content: Content,
+    content: ShownContent,
 }
 
 /// Whose record it is, with what is known only of such a record.
@@ -83,7 +83,7 @@ pub struct CopyFacts {
 }
 
 #[derive(Debug, Clone)]
-enum Content {
+enum ShownContent {
     /// A list has no documents.
     LeftOut,
     Own(Box<ShownDocument>),
@@ -111,25 +111,25 @@ impl ShownRecord {
     /// The JSON of each view that a partner has released. None in a list.
     pub fn views(&self) -> Vec<(ViewName, &str)> {
         match &self.content {
-            Content::Received(documents) => documents.iter().map(|it| (it.view, it.text.as_str())).collect(),
-            Content::LeftOut | Content::Own(_) => Vec::new(),
+            ShownContent::Received(documents) => documents.iter().map(|it| (it.view, it.text.as_str())).collect(),
+            ShownContent::LeftOut | ShownContent::Own(_) => Vec::new(),
         }
     }
 
     /// How much of the record it has, in the words of the access log.
     pub fn view(&self) -> &'static str {
         let level = match &self.content {
-            Content::Own(_) => Some(ViewName::ReadSources.as_str()),
-            Content::Received(documents) => documents.iter().rev().find_map(|document| document.view.level()),
-            Content::LeftOut => (!self.title.is_empty()).then_some("title"),
+            ShownContent::Own(_) => Some(ViewName::ReadSources.as_str()),
+            ShownContent::Received(documents) => documents.iter().rev().find_map(|document| document.view.level()),
+            ShownContent::LeftOut => (!self.title.is_empty()).then_some("title"),
         };
         level.unwrap_or(ViewName::Discover.as_str())
     }
 
     pub(crate) fn own_document(&self) -> Option<&Document> {
         match &self.content {
-            Content::Own(document) => Some(document),
-            Content::LeftOut | Content::Received(_) => None,
+            ShownContent::Own(document) => Some(document),
+            ShownContent::LeftOut | ShownContent::Received(_) => None,
         }
     }
 }
@@ -150,9 +150,11 @@ impl RecordReader {
             }
         }
         shown.content = match record {
-            RecordView::Own(own) => Content::Own(Box::new(self.without_hidden_links(person, own.row.document).await?)),
+            RecordView::Own(own) => {
+                ShownContent::Own(Box::new(self.without_hidden_links(person, own.row.document).await?))
+            }
             RecordView::Received(copy) => {
-                Content::Received(self.views_without_hidden_links(person, copy.documents).await?)
+                ShownContent::Received(self.views_without_hidden_links(person, copy.documents).await?)
             }
         };
         Ok(shown)
@@ -185,7 +187,7 @@ impl RecordReader {
                 RecordView::Own(own) => Origin::Own(Box::new(own_facts(own))),
                 RecordView::Received(copy) => Origin::Received(copy_facts(copy)),
             },
-            content: Content::LeftOut,
+            content: ShownContent::LeftOut,
         })
     }
 

@@ -13,7 +13,7 @@ use crate::action::ApprovalRequest;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
-use crate::plan::{PlanContext, Planned};
+use crate::plan::{PlanContext, PlanResult};
 use crate::records::sharing::RecordSharing;
 use crate::records::sharing::plans::{RecordPlan, holders};
 use crate::records::waiting_document::{document_of, waiting_document};
@@ -80,7 +80,7 @@ impl RecordSharing {
         &self,
         occasion: PlanContext<'_>,
         correction: &Correction,
-    ) -> Planned<RecordPlan> {
+    ) -> PlanResult<RecordPlan> {
         let Correction { record, replaces, version, salts, .. } = *correction;
         let row = self.stored_row(record).await?;
         if self.store.records().version(record, version).await.map_err(InternalError::Store)?.is_some() {

@@ -11,7 +11,7 @@ use crate::action::ApprovalRequest;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
-use crate::plan::{ActionObstacle, PlanContext, Planned};
+use crate::plan::{ActionObstacle, PlanContext, PlanResult};
 use crate::records::sharing::RecordSharing;
 use crate::records::sharing::plans::{RecordPlan, holders};
 use crate::records::sharing::requests::joined;
@@ -55,7 +55,7 @@ impl RecordSharing {
         event: &CustodyEvent,
         parties: &[MemberId],
         salts: [Hex32; 2],
-    ) -> Planned<RecordPlan> {
+    ) -> PlanResult<RecordPlan> {
         let row = self.stored_row(record).await?;
         let stored = self.store.records();
         if occasion.is_open() && stored.version(record, version).await.map_err(InternalError::Store)?.is_some() {

@@ -8,7 +8,7 @@ use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 use comity_store::records::{NewRecord, NewShare, RecordError, Revision, StoredRecord, StoredShare};
 
 use crate::error::{AppError, InternalError};
-use crate::plan::{ActionObstacle, PlanContext, Planned};
+use crate::plan::{ActionObstacle, PlanContext, PlanResult};
 use crate::policies::terms::share_of;
 use crate::records::ROWS_PER_PAGE;
 use crate::records::sharing::RecordSharing;
@@ -30,7 +30,7 @@ impl RecordSharing {
         records: &[SharedVersion],
         parties: &[MemberId],
         until: Option<Timestamp>,
-    ) -> Planned<RecordPlan> {
+    ) -> PlanResult<RecordPlan> {
         let share = NewShare {
             records: records.iter().map(|shared| (shared.record, shared.version)).collect(),
             parties: parties.iter().copied().collect(),
@@ -50,7 +50,7 @@ impl RecordSharing {
         row: StoredRecord,
         revision: Revision,
         parties: &[MemberId],
-    ) -> Planned<RecordPlan> {
+    ) -> PlanResult<RecordPlan> {
         let holders = holders(&row);
         if holders.iter().any(|party| !parties.contains(party)) {
             return Err(ActionObstacle::of_other_version(row.id));
@@ -63,7 +63,7 @@ impl RecordSharing {
 
     /// The records in their order, if each still has its version and may leave this member. The caller has checked
     /// that its person may see them.
-    pub(crate) async fn rows_that_may_leave(&self, records: &[(RecordId, VersionId)]) -> Planned<Vec<StoredRecord>> {
+    pub(crate) async fn rows_that_may_leave(&self, records: &[(RecordId, VersionId)]) -> PlanResult<Vec<StoredRecord>> {
         let mut rows = Vec::with_capacity(records.len());
         let mut obstacles = Vec::new();
         for step in records.chunks(ROWS_PER_PAGE) {
@@ -93,13 +93,13 @@ impl RecordSharing {
         row.ok_or(AppError::NotFound(record.kind().as_str()))
     }
 
-    pub(crate) fn ensure_version_may_leave(&self, row: &StoredRecord, version: VersionId) -> Planned<()> {
+    pub(crate) fn ensure_version_may_leave(&self, row: &StoredRecord, version: VersionId) -> PlanResult<()> {
         self.cautions.ensure_may_leave(row).map_err(|error| ActionObstacle::of_changed(row.id, error))?;
         if row.version == version { Ok(()) } else { Err(ActionObstacle::of_other_version(row.id)) }
     }
 
     /// INVARIANT: an approval that was requested before a share was taken back, or got other terms, does not undo that.
-    pub(crate) async fn ensure_no_later_decision(&self, occasion: PlanContext<'_>, share: &NewShare) -> Planned<()> {
+    pub(crate) async fn ensure_no_later_decision(&self, occasion: PlanContext<'_>, share: &NewShare) -> PlanResult<()> {
         let Some(approval) = occasion.approval().filter(|_| occasion.is_open()) else { return Ok(()) };
         let later = self.store.records().later_decisions(share, approval.position).await;
         let first = later.map_err(InternalError::Store)?.into_iter().max_by_key(|later| later.kind);

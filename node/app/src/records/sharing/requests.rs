@@ -18,7 +18,7 @@ use crate::action::ApprovalRequest;
 use crate::boxed::boxed;
 use crate::error::AppError;
 use crate::plan::PlanContext;
-use crate::policies::releases::{Inactive, Proposed};
+use crate::policies::releases::{Inactive, ProposedChange};
 use crate::records::ensure_not_taken_back;
 use crate::records::sharing::RecordSharing;
 
@@ -87,7 +87,7 @@ impl RecordSharing {
     ) -> Result<SharePreview, AppError> {
         let seen = self.ensure_shareable(author, records, &parties, until).await?;
         let records: Vec<RecordId> = seen.iter().map(|row| row.id).collect();
-        let proposed = Proposed::Share(Share { until, granted: false });
+        let proposed = ProposedChange::Share(Share { until, granted: false });
         let mut reached = self.policies.reached(author, &parties, &records, proposed, Inactive::GetsNothing).await?;
         for record in seen.iter().filter(|row| self.cautions.ensure_may_leave(row).is_err()).map(|row| row.id) {
             let missing = match self.store.records().was_withdrawn(record) {
