@@ -40,7 +40,7 @@ pub use comity_identity::token::TOKEN_PROCESS;
 pub use console::console_files::ConsoleFileError;
 pub use keys::signing_keys::UnfitKey;
 pub use lifecycle::materials::{DnsMaterials, Materials};
-pub use lifecycle::open::{Opened, open};
+pub use lifecycle::open::{OpenedNode, open};
 pub use lifecycle::start_error::StartError;
 pub use lifecycle::whole_databases::HalfCopied;
 pub use monitoring::local_status::ask::AskError;

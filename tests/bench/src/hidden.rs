@@ -11,7 +11,7 @@ use comity_core::audit::access::{self, AccessRecord};
 use comity_core::{MemberId, RecordId, Tier};
 use comity_demo::federation::Federation;
 use comity_node::config::Config;
-use comity_node::{Opened, open};
+use comity_node::{OpenedNode, open};
 use comity_tests::Problem;
 use comity_tests::federation::{lay_out, plan};
 use comity_tests::initial_data::InitialData;
@@ -86,7 +86,7 @@ async fn measure(
 
 /// A node whose partner has received everything that it may have.
 struct Side {
-    opened: Opened,
+    opened: OpenedNode,
     partner: MemberId,
     tick_ms: u64,
     /// The last number that the partner has received.

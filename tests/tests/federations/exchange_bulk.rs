@@ -9,7 +9,7 @@ use comity_core::sharing::view::{Change, PageItem};
 use comity_core::values::canonical;
 use comity_core::{MemberId, RecordId, Tier};
 use comity_node::config::Config;
-use comity_node::{Opened, open};
+use comity_node::{OpenedNode, open};
 use comity_store::audit::access_log::{AccessFilter, Order};
 use comity_tests::federation::{lay_out, plan};
 use comity_tests::initial_data::InitialData;
@@ -22,7 +22,7 @@ const PUBLIC: &str = r#"@id("public") permit (principal, action in [Action::"dis
 
 /// A node with records that are shared with a partner.
 struct Setup {
-    opened: Opened,
+    opened: OpenedNode,
     partner: MemberId,
     /// The records of each tier.
     ids: Vec<BTreeSet<RecordId>>,

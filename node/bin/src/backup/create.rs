@@ -33,7 +33,7 @@ const SPARE_BYTES: u64 = 100 * MB;
 const PATIENCE: Duration = Duration::from_secs(60);
 
 /// A backup that is written, and has no name yet.
-struct Written {
+struct UnnamedBackup {
     file: NewFile,
     manifest: Manifest,
     quality: Quality,
@@ -117,7 +117,7 @@ fn make(
     // A crash may have left it, and its room may be needed.
     fs::remove_file(&partial).ok();
     let written = write(config_path, config, settings, now, &partial, print).and_then(|written| {
-        let Written { file, manifest, quality, is_key_known } = written;
+        let UnnamedBackup { file, manifest, quality, is_key_known } = written;
         let path = folder.join(files::name(config.member, now, quality));
         file.keep(&path).map_err(|source| BackupError::Write { path: path.clone(), source })?;
         Ok((path, manifest, is_key_known))
@@ -151,7 +151,7 @@ fn write(
     now: Timestamp,
     path: &Path,
     print: &mut dyn FnMut(&str),
-) -> Result<Written, BackupError> {
+) -> Result<UnnamedBackup, BackupError> {
     let genesis = signers::read_genesis(&config.genesis)?;
     let key = signing_key_files::node_key(config, signers::current_node_key(config, &genesis))?;
     let federation = genesis.federation();
@@ -228,7 +228,7 @@ fn write(
     });
     let manifest = written.map_err(unwritable)??;
     let is_key_known = signers::node_keys(config, &genesis).contains(&manifest.node_key);
-    Ok(Written { file, manifest, quality, is_key_known })
+    Ok(UnnamedBackup { file, manifest, quality, is_key_known })
 }
 
 /// Whether the store has neither a record nor a copy.

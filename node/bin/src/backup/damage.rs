@@ -8,7 +8,7 @@ use comity_core::values::canonical::Hex32;
 use comity_identity::root_cause;
 use comity_store::Snapshot;
 
-use super::manifest::{Damage, Hashing};
+use super::manifest::{Damage, HashingReader};
 
 /// With `may_be_elsewhere`, a missing archive is no damage.
 pub(super) fn find(snapshot: &mut Snapshot, archive_folder: &Path, may_be_elsewhere: bool) -> Vec<Damage> {
@@ -29,7 +29,7 @@ fn of_archives(named: &[(String, Hex32)], folder: &Path, may_be_elsewhere: bool)
 }
 
 fn sha256(path: &Path) -> io::Result<Hex32> {
-    let mut file = Hashing::new(File::open(path)?);
+    let mut file = HashingReader::new(File::open(path)?);
     io::copy(&mut file, &mut io::sink())?;
     Ok(file.sha256())
 }

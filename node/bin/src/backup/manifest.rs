@@ -136,7 +136,7 @@ pub(super) struct Sums {
 
 impl Sums {
     /// Adds a file that was read to its end. Returns its size.
-    pub(super) fn add<R>(&mut self, name: &str, read: Hashing<R>) -> u64 {
+    pub(super) fn add<R>(&mut self, name: &str, read: HashingReader<R>) -> u64 {
         self.text.push_str(&format!("{}  {name}\n", read.sha256()));
         self.files += 1;
         self.bytes += read.bytes;
@@ -149,13 +149,13 @@ impl Sums {
 }
 
 /// Hashes what is read through it.
-pub(super) struct Hashing<R> {
+pub(super) struct HashingReader<R> {
     inner: R,
     hasher: Sha256,
     bytes: u64,
 }
 
-impl<R> Hashing<R> {
+impl<R> HashingReader<R> {
     pub(super) fn new(inner: R) -> Self {
         Self { inner, hasher: Sha256::new(), bytes: 0 }
     }
@@ -165,7 +165,7 @@ impl<R> Hashing<R> {
     }
 }
 
-impl<R: Read> Read for Hashing<R> {
+impl<R: Read> Read for HashingReader<R> {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         let length = self.inner.read(buffer)?;
         self.hasher.update(buffer.get(..length).unwrap_or_default());

@@ -12,7 +12,7 @@ use comity_store::SCHEMA_VERSION;
 
 use super::key::PrivateKeys;
 use super::manifest::{
-    FORMAT, FORMAT_FILE, FORMAT_NAME, Hashing, MANIFEST, Manifest, PAYLOAD_TYPE, SUMS, Sums, is_plain_name,
+    FORMAT, FORMAT_FILE, FORMAT_NAME, HashingReader, MANIFEST, Manifest, PAYLOAD_TYPE, SUMS, Sums, is_plain_name,
 };
 
 const BUFFER_BYTES: usize = 64 * 1024;
@@ -94,7 +94,7 @@ fn read(file: &File, path: &Path, keys: &PrivateKeys, mut into: Target<'_>) -> R
         if sums.files == 0 {
             let format = read_small(&mut entry).map_err(failed)?;
             ensure_format(path, &name, &format)?;
-            let mut format = Hashing::new(format.as_slice());
+            let mut format = HashingReader::new(format.as_slice());
             copy(path, &mut format, None)?;
             sums.add(&name, format);
             continue;
@@ -107,7 +107,7 @@ fn read(file: &File, path: &Path, keys: &PrivateKeys, mut into: Target<'_>) -> R
             envelope = Some(read_small(&mut entry).map_err(failed)?);
             continue;
         }
-        let (mut content, is_sums) = (Hashing::new(entry), name == SUMS);
+        let (mut content, is_sums) = (HashingReader::new(entry), name == SUMS);
         match &mut into {
             Target::Folder(folder) if !is_sums => copy(path, &mut content, Some(folder.join(&name)))?,
             Target::Only { names, folder } if names.contains(&name.as_str()) => {

@@ -8,7 +8,7 @@ use comity_core::signatures::dsse::Envelope;
 use comity_core::values::canonical;
 use comity_identity::SigningKeyFile;
 
-use super::manifest::{FORMAT, FORMAT_FILE, Hashing, MANIFEST, Manifest, PAYLOAD_TYPE, SUMS, Sums};
+use super::manifest::{FORMAT, FORMAT_FILE, HashingReader, MANIFEST, Manifest, PAYLOAD_TYPE, SUMS, Sums};
 
 const CHUNK_BYTES: usize = 256 * 1024;
 /// How many chunks wait for the thread that encrypts.
@@ -73,7 +73,7 @@ impl Writer {
 
     /// Adds the first `bytes` of `content` as a file.
     pub(super) fn add(&mut self, name: &str, bytes: u64, content: impl Read) -> io::Result<()> {
-        let mut content = Hashing::new(BufReader::with_capacity(CHUNK_BYTES, content.take(bytes)));
+        let mut content = HashingReader::new(BufReader::with_capacity(CHUNK_BYTES, content.take(bytes)));
         self.append(name, bytes, &mut content)?;
         if self.sums.add(name, content) < bytes {
             return Err(io::Error::new(io::ErrorKind::UnexpectedEof, "it became shorter while it was read"));

@@ -20,7 +20,7 @@ use tokio::task::JoinHandle;
 use tokio_rustls::server::TlsStream;
 use tokio_util::sync::CancellationToken;
 
-use self::admission::{Admitter, Identified, IdentifiedPages};
+use self::admission::{Admitter, IdentifiedPages, IdentifiedPerson};
 use crate::console::console_files::ConsoleFiles;
 use crate::lifecycle::start_error::StartError;
 
@@ -88,7 +88,7 @@ impl Port {
         let identified = self.admitter.identify(&chain);
         let pages = IdentifiedPages::new(Arc::clone(&self.admitter), self.pages.clone(), chain.clone(), remote);
         // INVARIANT: only people of this member keep a connection open. Anybody else gets one answer, and can be cut off before it.
-        let Ok(Identified { roles, has_card }) = identified else {
+        let Ok(IdentifiedPerson { roles, has_card }) = identified else {
             let _ = tokio::time::timeout(REFUSAL_TIMEOUT, Box::pin(self.answer(stream, pages, false))).await;
             return;
         };

@@ -32,13 +32,13 @@ fn next_key(files: &Tls) -> PathBuf {
 
 /// The right to replace both files. One process at a time has it.
 #[derive(Debug)]
-pub(crate) struct Replacement {
+pub(crate) struct ReplacementLock {
     files: Tls,
     /// The key's folder, locked until this is dropped.
     folder: File,
 }
 
-impl Replacement {
+impl ReplacementLock {
     /// Checks that both folders can be written, and completes a replacement that was interrupted. `None` if another process has the right.
     pub(crate) fn begin(files: &Tls) -> Result<Option<Self>, KeyFileError> {
         let failed = |path: &Path| {
@@ -76,7 +76,7 @@ impl Replacement {
     }
 }
 
-impl Drop for Replacement {
+impl Drop for ReplacementLock {
     fn drop(&mut self) {
         // A program that is just being started has a copy of the descriptor, so closing it may not release the lock.
         let _ = flock(&self.folder, FlockOperation::Unlock);
@@ -106,14 +106,14 @@ mod tests {
         let in_force = || load(&files).unwrap().not_after().as_seconds();
 
         key_file::write_private(&next_key(&files), new.key_pem.as_bytes(), true).unwrap();
-        drop(Replacement::begin(&files).unwrap().unwrap());
+        drop(ReplacementLock::begin(&files).unwrap().unwrap());
         assert_eq!(in_force(), old.not_after.as_seconds());
 
         key_file::write_public(&files.certificate, new.chain_pem.as_bytes(), true).unwrap();
         assert_eq!(in_force(), new.not_after.as_seconds());
-        let first = Replacement::begin(&files).unwrap().unwrap();
+        let first = ReplacementLock::begin(&files).unwrap().unwrap();
         assert!(Credentials::load(&files.certificate, &files.key).is_ok() && !next_key(&files).exists());
-        assert!(Replacement::begin(&files).unwrap().is_none());
+        assert!(ReplacementLock::begin(&files).unwrap().is_none());
         drop(first);
     }
 }

@@ -16,7 +16,7 @@ use tokio_util::sync::CancellationToken;
 
 use self::fetch::{Fetcher, due_at};
 use crate::config::Config;
-use crate::keys::certificate_files::{self, Replacement};
+use crate::keys::certificate_files::{self, ReplacementLock};
 
 /// The key of its warning.
 const SETTING: &str = "renewal";
@@ -35,7 +35,7 @@ pub(crate) async fn follow(
     let Some(settings) = config.renewal.clone() else { return };
     let files = config.tls.clone();
     // If this fails, the key stays where `certificate_files::load` finds it, and the next renewal reports the cause.
-    let complete = move || certificate_files::is_interrupted(&files) && Replacement::begin(&files).is_ok();
+    let complete = move || certificate_files::is_interrupted(&files) && ReplacementLock::begin(&files).is_ok();
     let _ = tokio::task::spawn_blocking(complete).await;
     let fetcher = Fetcher::new(settings, config.tls.clone(), config.member, trust);
     shutdown.run_until_cancelled(renew_when_due(&node, &credentials, fetcher)).await;

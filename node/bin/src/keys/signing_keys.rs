@@ -76,14 +76,14 @@ impl fmt::Display for WrongKey {
 }
 
 /// The known part of the roster.
-struct Known<'a> {
+struct KnownRoster<'a> {
     /// The member's row, and others of its own that may be in force soon.
     rows: Vec<RosterMember>,
     /// Whether a key was ever in the roster. `None` if the rows may be out of date.
     knows: Option<&'a dyn Fn(PublicKey) -> bool>,
 }
 
-impl Known<'_> {
+impl KnownRoster<'_> {
     fn ensure_fit(&self, config: &Config, keys: &Keys) -> Result<(), UnfitKey> {
         type Of = fn(&RosterMember) -> PublicKey;
         let (node, decision): (Of, Of) = (|row| row.node_key, |row| row.decision_key);
@@ -121,7 +121,7 @@ pub(crate) fn ensure_fit_at_first(
     begins: bool,
 ) -> Result<(), UnfitKey> {
     let knows: &dyn Fn(PublicKey) -> bool = &|_| false;
-    let fits = Known { rows: vec![own.clone()], knows: begins.then_some(knows) }.ensure_fit(config, keys);
+    let fits = KnownRoster { rows: vec![own.clone()], knows: begins.then_some(knows) }.ensure_fit(config, keys);
     fits.map_err(|unfit| match config.bootstrap {
         Some(_) => unfit,
         None => UnfitKey { hint: NEWER_LIST.to_owned(), ..unfit },
@@ -138,7 +138,7 @@ pub(crate) fn ensure_fit_last(config: &Config, keys: &Keys) -> Result<(), UnfitK
     let knows: &dyn Fn(PublicKey) -> bool = &|_| false;
     let for_row = signing_key_files::load(config, &row, knows).ok();
     let rows = [row].into_iter().chain(awaited(config)).collect();
-    Known { rows, knows: Some(knows) }.ensure_fit(config, for_row.as_ref().unwrap_or(keys)).map_err(|unfit| {
+    KnownRoster { rows, knows: Some(knows) }.ensure_fit(config, for_row.as_ref().unwrap_or(keys)).map_err(|unfit| {
         let hint =
             format!(". If the members have agreed on this key since the node last ran, remove {}", file.display());
         UnfitKey { hint, ..unfit }
@@ -162,9 +162,11 @@ pub(crate) fn ensure_fit(
     }
     let own = Some(own.clone()).filter(|own| row.is_none() || !keyring.knows(own.node_key));
     let rows = row.into_iter().chain(own).chain(awaited(config)).collect();
-    Known { rows, knows: Some(&|key| keyring.knows(key)) }.ensure_fit(config, keys).map_err(|unfit| match unfit.what {
-        WrongKey::Unknown(_) => UnfitKey { hint: NEWER_LIST.to_owned(), ..unfit },
-        _ => unfit,
+    KnownRoster { rows, knows: Some(&|key| keyring.knows(key)) }.ensure_fit(config, keys).map_err(|unfit| {
+        match unfit.what {
+            WrongKey::Unknown(_) => UnfitKey { hint: NEWER_LIST.to_owned(), ..unfit },
+            _ => unfit,
+        }
     })
 }
 

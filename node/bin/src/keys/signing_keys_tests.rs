@@ -36,9 +36,9 @@ fn each_wrong_key_is_named_with_its_file() {
     let rows = vec![row(&node, &decision, &recovery)];
     let was_there = PublicKey(former.verifying_key());
     let knows = |key: PublicKey| key == was_there;
-    let now = Known { rows: rows.clone(), knows: Some(&knows) };
+    let now = KnownRoster { rows: rows.clone(), knows: Some(&knows) };
     assert!(now.ensure_fit(&config, &keys(&node, &decision)).is_ok());
-    let refused = |known: &Known<'_>, node: &SigningKeyFile, decision: &SigningKeyFile| {
+    let refused = |known: &KnownRoster<'_>, node: &SigningKeyFile, decision: &SigningKeyFile| {
         known.ensure_fit(&config, &keys(node, decision)).unwrap_err().to_string()
     };
     let exchanged = refused(&now, &decision, &node);
@@ -52,7 +52,7 @@ fn each_wrong_key_is_named_with_its_file() {
     assert!(refused(&now, &stranger, &decision).contains(&KeyId::of(&node.verifying_key()).to_string()));
 
     // A row from before the log: other keys may be right by now, exchanged ones never are.
-    let before = Known { rows, knows: None };
+    let before = KnownRoster { rows, knows: None };
     assert!(before.ensure_fit(&config, &keys(&stranger, &decision)).is_ok());
     assert!(refused(&before, &decision, &node).contains("belongs under keys.decision"));
 }

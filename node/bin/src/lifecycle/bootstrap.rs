@@ -20,10 +20,10 @@ const PASSED_FILE: &str = "bootstrap-passed.json";
 
 /// What this node knows of the file.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Bootstrap(Arc<Mutex<Known>>);
+pub(crate) struct Bootstrap(Arc<Mutex<KnownBootstrap>>);
 
 #[derive(Debug, Default)]
-struct Known {
+struct KnownBootstrap {
     /// The [`stamp`] of the file whose list is in use.
     in_use: Option<String>,
     /// The number of commands and the version of the roster in it, until the node has passed them.
@@ -33,7 +33,7 @@ struct Known {
 /// The note that the node has everything that is in a file.
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Passed {
+struct BootstrapDoneNote {
     stamp: String,
     roster_version: u64,
     /// False for a recipient, which has only the roster.
@@ -41,7 +41,7 @@ struct Passed {
 }
 
 /// A list that was verified, and the [`stamp`] of its file.
-pub(crate) struct Verified {
+pub(crate) struct VerifiedListFile {
     pub(crate) list: ReplayedList,
     stamp: String,
 }
@@ -66,7 +66,7 @@ impl Bootstrap {
         path: &Path,
         data_dir: &Path,
         genesis: &Arc<Genesis>,
-    ) -> Result<Option<Verified>, StartError> {
+    ) -> Result<Option<VerifiedListFile>, StartError> {
         let unreadable =
             |e: io::Error| StartError::Joining { setting: "bootstrap", path: path.to_owned(), problem: e.to_string() };
         let file = match File::open(path) {
@@ -113,19 +113,19 @@ impl Bootstrap {
                 _ => StartError::Bootstrap { path, source },
             }
         })?;
-        Ok(Some(Verified { list, stamp }))
+        Ok(Some(VerifiedListFile { list, stamp }))
     }
 
     /// Calls `use_list`. If it succeeds, the file is not verified again.
     pub(crate) fn adopt<T, E>(
         &self,
-        verified: Verified,
+        verified: VerifiedListFile,
         use_list: impl FnOnce(ReplayedList) -> Result<T, E>,
     ) -> Result<T, E> {
-        let Verified { list, stamp } = verified;
+        let VerifiedListFile { list, stamp } = verified;
         let end = (list.state.commands().size(), list.state.roster().version());
         let result = use_list(list)?;
-        *self.known() = Known { in_use: Some(stamp), end: Some(end) };
+        *self.known() = KnownBootstrap { in_use: Some(stamp), end: Some(end) };
         Ok(result)
     }
 
@@ -142,13 +142,13 @@ impl Bootstrap {
         }
     }
 
-    fn take_passed(&self, needs_log: bool, has_all: impl Fn(u64) -> bool) -> Option<Passed> {
+    fn take_passed(&self, needs_log: bool, has_all: impl Fn(u64) -> bool) -> Option<BootstrapDoneNote> {
         let mut known = self.known();
         let (_, roster_version) = known.end.take_if(|(commands, _)| !needs_log || has_all(*commands))?;
-        Some(Passed { stamp: known.in_use.clone()?, roster_version, needs_log })
+        Some(BootstrapDoneNote { stamp: known.in_use.clone()?, roster_version, needs_log })
     }
 
-    fn known(&self) -> MutexGuard<'_, Known> {
+    fn known(&self) -> MutexGuard<'_, KnownBootstrap> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
@@ -156,7 +156,7 @@ impl Bootstrap {
 /// The stamp in the note, if the note is still true.
 fn passed_stamp(data_dir: &Path, kept_roster: Option<u64>) -> Option<String> {
     let path = data_dir.join(PASSED_FILE);
-    let passed: Passed = canonical::from_slice(&fs::read(&path).ok()?).ok()?;
+    let passed: BootstrapDoneNote = canonical::from_slice(&fs::read(&path).ok()?).ok()?;
     if passed.needs_log && !data_dir.join("consensus.db").exists() {
         // The next start finds a new log, which has not passed the file.
         let _ = fs::remove_file(path);

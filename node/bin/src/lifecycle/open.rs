@@ -20,7 +20,7 @@ use crate::members::roster_confirmed;
 const AGAIN_AFTER: Duration = Duration::from_secs(1);
 
 /// A node that serves nothing yet.
-pub struct Opened {
+pub struct OpenedNode {
     pub materials: Materials,
     pub store: NationalStore,
     /// The list; it takes no part before it is started.
@@ -28,7 +28,7 @@ pub struct Opened {
     pub node: Arc<Node>,
 }
 
-impl std::fmt::Debug for Opened {
+impl std::fmt::Debug for OpenedNode {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_struct("Opened").field("node", &self.node).finish_non_exhaustive()
     }
@@ -38,12 +38,12 @@ impl std::fmt::Debug for Opened {
 ///
 /// # Errors
 /// Why the node cannot serve.
-pub async fn open(config: &Config) -> Result<Opened, StartError> {
+pub async fn open(config: &Config) -> Result<OpenedNode, StartError> {
     open_with_progress(config, |_| {}).await
 }
 
 /// Like [`open`]. Calls `waits` with what the start is waiting for.
-pub(crate) async fn open_with_progress(config: &Config, waits: impl Fn(String)) -> Result<Opened, StartError> {
+pub(crate) async fn open_with_progress(config: &Config, waits: impl Fn(String)) -> Result<OpenedNode, StartError> {
     let materials = load_materials(config).await?;
     let data = &config.data_dir;
     create_private(data).map_err(|source| StartError::DataDir { path: data.clone(), source })?;
@@ -69,7 +69,7 @@ async fn load_materials(config: &Config) -> Result<Materials, StartError> {
 }
 
 /// Opens the rest, once the national store is open.
-async fn open_on(config: &Config, materials: Materials, store: NationalStore) -> Result<Opened, StartError> {
+async fn open_on(config: &Config, materials: Materials, store: NationalStore) -> Result<OpenedNode, StartError> {
     let data = &config.data_dir;
     let (policies, people) = load_policies(&store).await.map_err(StartError::Policies)?;
     let cosigner = Cosigner::open(data, materials.own.clone(), materials.keys().node).await?;
@@ -141,7 +141,7 @@ async fn open_on(config: &Config, materials: Materials, store: NationalStore) ->
     node.pins.load().await.map_err(StartError::Anew)?;
     node.exchange.load_document_versions().await.map_err(StartError::Anew)?;
     node.witness.restore_witnessed().await.map_err(StartError::Unconfirmed)?;
-    Ok(Opened { materials, store, consensus, node })
+    Ok(OpenedNode { materials, store, consensus, node })
 }
 
 /// Opens the national store, and waits for its server where that is away.

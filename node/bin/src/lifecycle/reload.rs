@@ -32,7 +32,7 @@ const POLICY_FILES_MAX: usize = 1_024;
 
 /// The parts that can be reloaded.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Part {
+enum ReloadablePart {
     Certificate,
     DnsCertificate,
     ConsoleCertificate,
@@ -42,7 +42,7 @@ enum Part {
     Policies,
 }
 
-impl Part {
+impl ReloadablePart {
     const ALL: [Self; 6] =
         [Self::Certificate, Self::DnsCertificate, Self::ConsoleCertificate, Self::Cards, Self::Roster, Self::Policies];
 
@@ -60,7 +60,7 @@ impl Part {
 
 /// Why something was not reloaded.
 #[derive(Debug, thiserror::Error)]
-enum NotReloaded {
+enum ReloadError {
     #[error(transparent)]
     Credentials(#[from] CredentialsError),
     #[error(
@@ -87,7 +87,7 @@ enum NotReloaded {
 
 /// The values that can be reloaded, and the configuration that names their files.
 #[derive(Debug, Clone)]
-pub(crate) struct InForce {
+pub(crate) struct ActiveSettings {
     pub(crate) config: Arc<Config>,
     pub(crate) credentials: SharedCredentials,
     pub(crate) dns: Option<SharedDnsCredentials>,
@@ -99,20 +99,20 @@ pub(crate) struct InForce {
 
 /// What is known of the files of one part. Empty at first, because a file may have changed since the start.
 #[derive(Debug, Default)]
-struct Looked {
+struct WatchedFiles {
     /// Their metadata at the last check, and at the last read.
-    seen: State,
-    read: State,
+    seen: FileMetadata,
+    read: FileMetadata,
     /// Why their chain was refused. It is verified again at each check, because it may begin later, or the roster may get its root.
     refused: Option<Warning>,
 }
 
 /// Checks the files until shutdown, and reloads all of them on the signal `asked`.
-pub(crate) async fn follow(in_force: InForce, mut asked: Signal, shutdown: CancellationToken) {
+pub(crate) async fn follow(in_force: ActiveSettings, mut asked: Signal, shutdown: CancellationToken) {
     in_force.note_ends();
     // The start reads the other files, but not these.
-    in_force.reload(Part::Policies, false, None).await;
-    let mut looked: [Looked; Part::ALL.len()] = Default::default();
+    in_force.reload(ReloadablePart::Policies, false, None).await;
+    let mut looked: [WatchedFiles; ReloadablePart::ALL.len()] = Default::default();
     loop {
         in_force.note_console();
         in_force.bootstrap.note_if_passed(in_force.node.agreed_list.consensus(), &in_force.config.data_dir).await;
@@ -121,7 +121,7 @@ pub(crate) async fn follow(in_force: InForce, mut asked: Signal, shutdown: Cance
             Some(()) = asked.recv() => true,
             () = shutdown.cancelled() => return,
         };
-        for (part, Looked { seen, read, refused }) in Part::ALL.into_iter().zip(&mut looked) {
+        for (part, WatchedFiles { seen, read, refused }) in ReloadablePart::ALL.into_iter().zip(&mut looked) {
             let config = Arc::clone(&in_force.config);
             let Ok(now) = tokio::task::spawn_blocking(move || state_of(part, &config)).await else { return };
             let is_due = now == *seen && (now != *read || refused.is_some());
@@ -135,18 +135,22 @@ pub(crate) async fn follow(in_force: InForce, mut asked: Signal, shutdown: Cance
     }
 }
 
-impl InForce {
+impl ActiveSettings {
     /// Returns the warning about a chain that was refused. It is not logged if it is the same as `logged`.
-    async fn reload(&self, part: Part, asked: bool, logged: Option<Warning>) -> Option<Warning> {
+    async fn reload(&self, part: ReloadablePart, asked: bool, logged: Option<Warning>) -> Option<Warning> {
         let reloaded = match part {
-            Part::Certificate => self.reading(Self::certificate).await,
-            Part::DnsCertificate => self.reading(Self::dns_certificate).await,
-            Part::ConsoleCertificate if self.console.is_none() => return None,
-            Part::ConsoleCertificate => self.reading(Self::console_certificate).await,
-            Part::Cards if self.console.as_ref().is_none_or(|console| console.cards.is_none()) => return None,
-            Part::Cards => self.reading(Self::cards).await,
-            Part::Roster => self.reading(Self::roster).await,
-            Part::Policies => self.node.policies.check_policy_files().await.map(|()| None).map_err(NotReloaded::from),
+            ReloadablePart::Certificate => self.reading(Self::certificate).await,
+            ReloadablePart::DnsCertificate => self.reading(Self::dns_certificate).await,
+            ReloadablePart::ConsoleCertificate if self.console.is_none() => return None,
+            ReloadablePart::ConsoleCertificate => self.reading(Self::console_certificate).await,
+            ReloadablePart::Cards if self.console.as_ref().is_none_or(|console| console.cards.is_none()) => {
+                return None;
+            }
+            ReloadablePart::Cards => self.reading(Self::cards).await,
+            ReloadablePart::Roster => self.reading(Self::roster).await,
+            ReloadablePart::Policies => {
+                self.node.policies.check_policy_files().await.map(|()| None).map_err(ReloadError::from)
+            }
         };
         let (setting, mut refused) = (part.setting(), None);
         match reloaded {
@@ -158,7 +162,7 @@ impl InForce {
                     None => {}
                 }
             }
-            Err(NotReloaded::Stopping) => {}
+            Err(ReloadError::Stopping) => {}
             Err(error) => {
                 let warning = Warning::FileRefused { setting: setting.to_owned(), cause: with_causes(&error) };
                 if logged.as_ref() != Some(&warning) {
@@ -166,8 +170,8 @@ impl InForce {
                 }
                 refused = matches!(
                     error,
-                    NotReloaded::Certificate { .. }
-                        | NotReloaded::ConsoleCertificate(PortCertificateError::Refused { .. })
+                    ReloadError::Certificate { .. }
+                        | ReloadError::ConsoleCertificate(PortCertificateError::Refused { .. })
                 )
                 .then(|| warning.clone());
                 self.node.monitor.note_setting(setting, Some(warning));
@@ -180,14 +184,14 @@ impl InForce {
     /// Reads and verifies files without blocking the node.
     async fn reading(
         &self,
-        read: impl FnOnce(&Self) -> Result<Option<String>, NotReloaded> + Send + 'static,
-    ) -> Result<Option<String>, NotReloaded> {
+        read: impl FnOnce(&Self) -> Result<Option<String>, ReloadError> + Send + 'static,
+    ) -> Result<Option<String>, ReloadError> {
         let in_force = self.clone();
-        tokio::task::spawn_blocking(move || read(&in_force)).await.unwrap_or(Err(NotReloaded::Stopping))
+        tokio::task::spawn_blocking(move || read(&in_force)).await.unwrap_or(Err(ReloadError::Stopping))
     }
 
     /// Puts the certificate in force, and returns what has changed.
-    fn certificate(&self) -> Result<Option<String>, NotReloaded> {
+    fn certificate(&self) -> Result<Option<String>, ReloadError> {
         let files = &self.config.tls;
         let (new, old) = (certificate_files::load(files)?, self.credentials.load());
         if new.is_same_chain(&old) {
@@ -196,17 +200,17 @@ impl InForce {
         let path = || files.certificate.clone();
         if new.id() != old.id() {
             let (found, expected) = (Box::new(new.id().clone()), Box::new(old.id().clone()));
-            return Err(NotReloaded::OtherNode { path: path(), found, expected });
+            return Err(ReloadError::OtherNode { path: path(), found, expected });
         }
         let verified = new.verify(&self.trust, self.node.members.member(), now());
         self.unless_behind(verified, new.shares_authority_with(&old))
-            .map_err(|source| NotReloaded::Certificate { path: path(), source })?;
+            .map_err(|source| ReloadError::Certificate { path: path(), source })?;
         let news = format!("the certificate of {}, until {}", new.id(), new.valid_until(&self.trust));
         self.credentials.replace(new);
         Ok(Some(news))
     }
 
-    fn dns_certificate(&self) -> Result<Option<String>, NotReloaded> {
+    fn dns_certificate(&self) -> Result<Option<String>, ReloadError> {
         let (Some(files), Some(shown)) = (&self.config.operator.dns, &self.dns) else { return Ok(None) };
         let new = DnsCredentials::load(&files.certificate, &files.key)?;
         if new.is_same_chain(&shown.load()) {
@@ -214,18 +218,18 @@ impl InForce {
         }
         let verified = new.verify(&self.trust, self.node.members.member(), now());
         self.unless_behind(verified, new.shares_authority_with(&self.credentials.load()))
-            .map_err(|source| NotReloaded::Certificate { path: files.certificate.clone(), source })?;
+            .map_err(|source| ReloadError::Certificate { path: files.certificate.clone(), source })?;
         let news = format!("the certificate for {}, until {}", new.names().join(", "), new.valid_until(&self.trust));
         shown.replace(new);
         Ok(Some(news))
     }
 
-    fn console_certificate(&self) -> Result<Option<String>, NotReloaded> {
+    fn console_certificate(&self) -> Result<Option<String>, ReloadError> {
         let Some(console) = &self.console else { return Ok(None) };
         Ok(console.reload_certificate(&self.trust, self.config.member)?)
     }
 
-    fn cards(&self) -> Result<Option<String>, NotReloaded> {
+    fn cards(&self) -> Result<Option<String>, ReloadError> {
         let Some(console) = &self.console else { return Ok(None) };
         Ok(console.reload_cards(&self.config)?)
     }
@@ -238,7 +242,7 @@ impl InForce {
         self.node.monitor.note_setting("cards", console.card_warning());
     }
 
-    fn roster(&self) -> Result<Option<String>, NotReloaded> {
+    fn roster(&self) -> Result<Option<String>, ReloadError> {
         let consensus = self.node.agreed_list.consensus();
         let Some(path) = self.config.bootstrap.as_deref().filter(|_| consensus.observes()) else { return Ok(None) };
         let Some(verified) = self.bootstrap.read_if_changed(path, &self.config.data_dir, consensus.genesis())? else {
@@ -248,7 +252,7 @@ impl InForce {
         let is_news = self
             .bootstrap
             .adopt(verified, |list| consensus.take_up_roster(list.state))
-            .map_err(|source| NotReloaded::Roster { path: path.to_owned(), source })?;
+            .map_err(|source| ReloadError::Roster { path: path.to_owned(), source })?;
         Ok(is_news.then(|| format!("the roster as of command {commands}")))
     }
 
@@ -272,21 +276,21 @@ impl InForce {
 }
 
 /// Metadata that changes when a file does.
-type State = Vec<(PathBuf, Option<[i64; 7]>)>;
+type FileMetadata = Vec<(PathBuf, Option<[i64; 7]>)>;
 
-fn state_of(part: Part, config: &Config) -> State {
+fn state_of(part: ReloadablePart, config: &Config) -> FileMetadata {
     let paths: Vec<PathBuf> = match part {
-        Part::Certificate => vec![config.tls.certificate.clone(), config.tls.key.clone()],
-        Part::DnsCertificate => {
+        ReloadablePart::Certificate => vec![config.tls.certificate.clone(), config.tls.key.clone()],
+        ReloadablePart::DnsCertificate => {
             let files = config.operator.dns.iter();
             files.flat_map(|files| [files.certificate.clone(), files.key.clone()]).collect()
         }
-        Part::ConsoleCertificate => {
+        ReloadablePart::ConsoleCertificate => {
             config.console.iter().flat_map(|console| [console.certificate.clone(), console.key.clone()]).collect()
         }
-        Part::Cards => config.console.iter().flat_map(Console::card_files).collect(),
-        Part::Roster => config.bootstrap.iter().cloned().collect(),
-        Part::Policies => policy_files(&config.policy_dir),
+        ReloadablePart::Cards => config.console.iter().flat_map(Console::card_files).collect(),
+        ReloadablePart::Roster => config.bootstrap.iter().cloned().collect(),
+        ReloadablePart::Policies => policy_files(&config.policy_dir),
     };
     paths.into_iter().map(|path| (path.clone(), identity_of(&path))).collect()
 }

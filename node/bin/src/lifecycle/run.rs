@@ -26,9 +26,9 @@ use crate::console::console_files::ConsoleFiles;
 use crate::console::console_port;
 use crate::keys::revoked_authors::RevokedAuthors;
 use crate::keys::{renewal, signing_keys};
-use crate::lifecycle::open::{Opened, create_private, open_with_progress};
+use crate::lifecycle::open::{OpenedNode, create_private, open_with_progress};
 use crate::lifecycle::ports::Ports;
-use crate::lifecycle::reload::{self, InForce};
+use crate::lifecycle::reload::{self, ActiveSettings};
 use crate::lifecycle::service_manager;
 use crate::lifecycle::start_error::StartError;
 use crate::members::{kept_roster, roster_confirmed};
@@ -67,7 +67,7 @@ pub(crate) async fn run(
     let mut on_this_machine = JoinSet::new();
     on_this_machine.spawn(serve_local_status(Arc::clone(&config), watched_phase));
     on_this_machine.spawn(service_manager::report_started_at_the_latest());
-    let Opened { materials, store, consensus, node } = tokio::select! {
+    let OpenedNode { materials, store, consensus, node } = tokio::select! {
         opened = open_with_progress(&config, |what| drop(phase.send_replace(Phase::Starting(what)))) => opened?,
         () = &mut stop => {
             tracing::info!("stopping before everything was open");
@@ -162,7 +162,7 @@ pub(crate) async fn run(
     tasks.spawn(revocations.follow(own, listeners.trust.clone(), live, shutdown.clone()));
     tasks.spawn(follow_serving_state(Arc::clone(&node), shutdown.clone()));
     tasks.spawn(follow_damage(Arc::clone(&node), store.clone(), shutdown.clone()));
-    let in_force = InForce {
+    let in_force = ActiveSettings {
         bootstrap: materials.bootstrap_file.clone(),
         config: Arc::clone(&config),
         credentials: listeners.credentials.clone(),

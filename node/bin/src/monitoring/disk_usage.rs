@@ -57,7 +57,7 @@ fn node_clock_s() -> u64 {
 
 /// The size of all files in these folders, for each disk. A file or a folder may be a link to another disk.
 fn measure(folders: &[PathBuf]) -> Vec<DiskUsage> {
-    let mut found = Found::default();
+    let mut found = MeasuredDisks::default();
     for folder in folders {
         found.add(folder, 0);
     }
@@ -65,14 +65,14 @@ fn measure(folders: &[PathBuf]) -> Vec<DiskUsage> {
 }
 
 #[derive(Default)]
-struct Found {
+struct MeasuredDisks {
     /// Each with the number of its device.
     disks: Vec<(u64, DiskUsage)>,
     /// The device and the inode of everything that was counted.
     counted: BTreeSet<(u64, u64)>,
 }
 
-impl Found {
+impl MeasuredDisks {
     /// Skips what cannot be read, such as a file that was deleted meanwhile.
     fn add(&mut self, path: &Path, depth: usize) {
         let Ok(metadata) = path.metadata() else { return };

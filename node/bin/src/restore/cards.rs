@@ -8,7 +8,7 @@ use toml::{Table, Value};
 
 use super::error::{RestoreError, at};
 use super::report;
-use super::unpacked::{self, Unpacked};
+use super::unpacked::{self, UnpackedBackup};
 use crate::backup::manifest::{card_file, is_plain_name};
 use crate::config::Console;
 use crate::setup::Setup;
@@ -17,7 +17,12 @@ use crate::setup::Setup;
 const ENDINGS: [&str; 5] = [".pem", ".der", ".crt", ".cer", ".crl"];
 
 /// Puts the files that `config`, the backup's `node.toml`, names beside the new one, and names them in `settings`.
-pub(super) fn install(setup: &Setup, files: &Unpacked, config: &str, settings: &mut Table) -> Result<(), RestoreError> {
+pub(super) fn install(
+    setup: &Setup,
+    files: &UnpackedBackup,
+    config: &str,
+    settings: &mut Table,
+) -> Result<(), RestoreError> {
     let (Some(old), Some(Value::Table(console))) = (console_in(config), settings.get_mut("console")) else {
         return Ok(());
     };

@@ -6,7 +6,7 @@ use comity_store::{Contents, KeyFile, OpenError, StoreLocation, contents, inspec
 
 use super::args::Args;
 use super::error::{RestoreError, at};
-use super::unpacked::Unpacked;
+use super::unpacked::UnpackedBackup;
 use crate::backup::manifest::{DATABASE, Manifest, STORE_KEY};
 use crate::lifecycle::start_error::StartError;
 
@@ -25,7 +25,7 @@ pub(super) fn ensure_in_place(args: &Args, manifest: &Manifest) -> Result<(), Re
 pub(super) fn examine(
     args: &Args,
     manifest: &Manifest,
-    files: &Unpacked,
+    files: &UnpackedBackup,
     store_key: &Path,
     location: impl FnOnce() -> Result<StoreLocation, StartError>,
 ) -> Result<Option<Contents>, RestoreError> {

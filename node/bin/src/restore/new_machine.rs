@@ -11,7 +11,7 @@ use super::backup_file::BackupFile;
 use super::error::{RestoreError, at};
 use super::newer_files::{NewerFiles, folder_of_backup};
 use super::store_only::ensure_stopped;
-use super::unpacked::{self, Unpacked};
+use super::unpacked::{self, UnpackedBackup};
 use super::{cards, database, invitation, late_erasures, report};
 use crate::backup::manifest::{ARCHIVES, EQUIVALENCES};
 use crate::config::Config;
@@ -62,7 +62,7 @@ pub(super) fn restore(
     database::ensure_in_place(&args, &backup.manifest)?;
     newer.add_copies_in(&[folder_of_backup(&args), &layout.backups()], &backup.manifest)?;
 
-    let files = as_node(&setup, || Unpacked::new(backup, &layout.data()))?;
+    let files = as_node(&setup, || UnpackedBackup::new(backup, &layout.data()))?;
     let settings = old_settings(&setup, &files, &config);
     // Also after an error, so that it is not root who deletes the folder.
     let restored = as_node(&setup, || {
@@ -106,7 +106,7 @@ fn merge_late_erasures(
 }
 
 /// The lost node's settings, as an earlier run left them or from the backup. Installs the files that they name.
-fn old_settings(setup: &Setup, files: &Unpacked, config: &str) -> Result<Table, RestoreError> {
+fn old_settings(setup: &Setup, files: &UnpackedBackup, config: &str) -> Result<Table, RestoreError> {
     let equivalences = as_node(setup, || files.text(EQUIVALENCES))?;
     let path = setup.layout.etc().join(OLD_SETTINGS);
     let text = unpacked::text(&path)?.unwrap_or_else(|| config.to_owned());

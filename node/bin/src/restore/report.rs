@@ -7,7 +7,7 @@ use comity_core::counted;
 use comity_store::{Contents, LateErasures};
 
 use super::newer_files::NewerFiles;
-use super::unpacked::Kept;
+use super::unpacked::KeptFiles;
 use crate::backup::dump::LOAD_OPTIONS;
 use crate::backup::manifest::Manifest;
 use crate::config::Config;
@@ -28,7 +28,7 @@ pub(super) fn dump_written(path: &Path) {
     say("       delete the file, and repeat this command with --database-restored instead of --dump-to");
 }
 
-pub(super) fn restored(manifest: &Manifest, found: Option<&Contents>, kept: Kept) {
+pub(super) fn restored(manifest: &Manifest, found: Option<&Contents>, kept: KeptFiles) {
     say(&format!("restored the backup of {} from {}", manifest.member, manifest.created_at));
     match found {
         Some(found) => say(&format!("Check this before you declare the loss: {found}")),

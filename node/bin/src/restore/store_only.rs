@@ -6,7 +6,7 @@ use super::args::Args;
 use super::backup_file::BackupFile;
 use super::error::{RestoreError, at};
 use super::newer_files::{NewerFiles, folder_of_backup};
-use super::unpacked::Unpacked;
+use super::unpacked::UnpackedBackup;
 use super::{database, late_erasures, lost_key, report};
 use crate::backup::signers;
 use crate::config::Config;
@@ -43,7 +43,7 @@ pub(super) fn restore(args: &Args, backup: &BackupFile, mut newer: NewerFiles) -
     folders.extend(config.backup.as_ref().map(|settings| settings.dir.as_path()));
     newer.add_copies_in(&folders, &backup.manifest)?;
     let work = || -> Result<_, RestoreError> {
-        let files = Unpacked::new(backup, &config.data_dir)?;
+        let files = UnpackedBackup::new(backup, &config.data_dir)?;
         let store_key = &config.store_key();
         let found = database::examine(args, &backup.manifest, &files, store_key, || store_location(&config))?;
         let archive_dir = config.access_log.archive_folder(&config.data_dir);

@@ -27,27 +27,27 @@ const RESTORED_FROM: &str = "restored-from";
 
 /// What the data folder has after a restore, beside the backup's database.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Kept {
+pub(super) struct KeptFiles {
     pub(super) has_newer_erasures: bool,
     /// When the newest pinned keys were applied.
     pub(super) pins_of: Option<Timestamp>,
 }
 
 /// The files of a backup, in a private folder. It is deleted when dropped, or by the next run.
-pub(super) struct Unpacked {
+pub(super) struct UnpackedBackup {
     data_dir: PathBuf,
     folder: PathBuf,
     has_database: bool,
     made: Timestamp,
 }
 
-impl Drop for Unpacked {
+impl Drop for UnpackedBackup {
     fn drop(&mut self) {
         let _ = fs::remove_dir_all(&self.folder);
     }
 }
 
-impl Unpacked {
+impl UnpackedBackup {
     pub(super) fn new(backup: &BackupFile, data_dir: &Path) -> Result<Self, RestoreError> {
         let (database, has_database) = (data_dir.join(DATABASE), backup.manifest.has_database);
         // INVARIANT: a database is replaced only if a restore has put it there and no node has used it since.
@@ -91,7 +91,7 @@ impl Unpacked {
         store_key: &Path,
         archive_dir: &Path,
         NewerFiles { mut erasures, mut pins }: NewerFiles,
-    ) -> Result<Kept, RestoreError> {
+    ) -> Result<KeptFiles, RestoreError> {
         write(&self.data_dir.join(RESTORED_FILE), io::empty())?;
         KeyFile::at(store_key).add_keys_of(&KeyFile::at(self.folder.join(STORE_KEY)))?;
         let (path, of_backup) = (self.data_dir.join(ERASURES), self.text(ERASURES)?.unwrap_or_default());
@@ -113,7 +113,7 @@ impl Unpacked {
             self.add_missing(POLICIES, &self.data_dir.join(POLICIES_OF_BACKUP))?;
         }
         write(&self.data_dir.join(RESTORED_FROM), self.made.to_string().as_bytes())?;
-        Ok(Kept { has_newer_erasures: merged.len() > length, pins_of: newest.map(|newest| newest.at) })
+        Ok(KeptFiles { has_newer_erasures: merged.len() > length, pins_of: newest.map(|newest| newest.at) })
     }
 
     /// Moves the files of one of the backup's folders. A file that is there already stays, because it is the same or newer.

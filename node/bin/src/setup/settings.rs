@@ -16,7 +16,7 @@ const HEADER: &str =
 
 /// A node whose keys and folders are installed, and whose `node.toml` is not written yet.
 #[derive(Debug)]
-pub(crate) struct Prepared {
+pub(crate) struct PreparedNode {
     pub(crate) settings: Table,
     /// The settings that those of an earlier node never replace.
     decided: Table,
@@ -24,7 +24,7 @@ pub(crate) struct Prepared {
     pub(super) needs_admission: bool,
 }
 
-impl Prepared {
+impl PreparedNode {
     /// `joined` is the configuration that `comity member join` wrote.
     pub(super) fn new(
         layout: &Layout,
@@ -169,7 +169,7 @@ backup = { public_keys = ["age1old"] }
         let layout = Layout::new(Some(Path::new("/"))).unwrap();
         let joined: Config = toml::from_str(&format!("incarnation = 2\n{}", OLD.replace("710", "744"))).unwrap();
         let options = Options { operator_listen: "127.0.0.1:9".parse().ok(), ..Options::default() };
-        let mut prepared = Prepared::new(&layout, &options, &joined, "age1new", false);
+        let mut prepared = PreparedNode::new(&layout, &options, &joined, "age1new", false);
         prepared.keep_settings(OLD.parse().unwrap());
         let config: Config = toml::from_str(&prepared.text()).unwrap();
         assert_eq!((config.incarnation, config.peer.max_calls, config.store.backup_days), (2, 5, 9));
@@ -188,7 +188,7 @@ backup = { public_keys = ["age1old"] }
             store_password_file: Some("/var/lib/comity/password".into()),
             ..Options::default()
         };
-        let mut prepared = Prepared::new(&layout, &options, &joined, "age1new", false);
+        let mut prepared = PreparedNode::new(&layout, &options, &joined, "age1new", false);
         prepared.keep_settings(OLD.parse().unwrap());
         let config: Config = toml::from_str(&prepared.text()).unwrap();
         assert_eq!(config.peer.listen, "0.0.0.0:8443");

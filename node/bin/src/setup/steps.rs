@@ -17,7 +17,7 @@ use super::error::{SetupError, at};
 use super::install::{self, WorkFolder};
 use super::layout::{Layout, resolved};
 use super::options::{DEFAULT_OPERATOR_LISTEN, Options};
-use super::settings::{Prepared, own_console};
+use super::settings::{PreparedNode, own_console};
 use super::{ask, check, contexts, report, service};
 use crate::backup;
 use crate::config::Config;
@@ -42,7 +42,7 @@ pub(crate) struct Setup {
 
 /// The part of `comity member join -o json` that is needed here.
 #[derive(Deserialize)]
-struct Joined {
+struct JoinOutput {
     config: PathBuf,
     in_roster: bool,
     issued: Vec<SpiffeId>,
@@ -78,7 +78,7 @@ impl Setup {
     }
 
     /// Sets up a founder's node.
-    pub(super) fn begin(&self, genesis: &Path) -> Result<Prepared, SetupError> {
+    pub(super) fn begin(&self, genesis: &Path) -> Result<PreparedNode, SetupError> {
         if !self.member_file().exists() {
             return Err(SetupError::NoKeys { path: self.member_file() });
         }
@@ -87,7 +87,7 @@ impl Setup {
     }
 
     /// Sets up the node of a new member, or of one whose new keys the members have adopted.
-    pub(crate) fn join(&self, invitation: &Path) -> Result<Prepared, SetupError> {
+    pub(crate) fn join(&self, invitation: &Path) -> Result<PreparedNode, SetupError> {
         self.ensure_keys_fit()?;
         self.prepare(invitation, false)
     }
@@ -110,7 +110,7 @@ impl Setup {
         repeated::ensure_same_settings(&self.layout.config(), config, &self.options)
     }
 
-    fn prepare(&self, file: &Path, is_genesis: bool) -> Result<Prepared, SetupError> {
+    fn prepare(&self, file: &Path, is_genesis: bool) -> Result<PreparedNode, SetupError> {
         self.ensure_keys_folder()?;
         let options = &self.options;
         let endpoint = self.endpoint()?;
@@ -139,7 +139,7 @@ impl Setup {
         let join = join.option("--compared", options.compared.iter().map(ToString::to_string));
         let join = join.option("--console", options.console.iter().map(ToString::to_string));
         let join = join.option("--days", options.days.iter().map(ToString::to_string));
-        let joined: Joined =
+        let joined: JoinOutput =
             join.option("--federation", &options.federation).option("--dir", [&work.0]).file(file).run()?;
         report::issued(&joined.issued);
         let config = check::load(&joined.config)?;
@@ -151,7 +151,7 @@ impl Setup {
             return Err(SetupError::NoConsoleCertificate);
         }
         let backup_key = backup::key::create_or_load(&self.keys)?;
-        let mut prepared = Prepared::new(&self.layout, options, &config, &backup_key, !joined.in_roster);
+        let mut prepared = PreparedNode::new(&self.layout, options, &config, &backup_key, !joined.in_roster);
         prepared.set_keys_folder(&self.keys);
         if let Some(old) = &self.installed {
             installed::retire(&self.layout, old, &config, &mut prepared)?;
@@ -161,7 +161,7 @@ impl Setup {
     }
 
     /// Checks the node's files, writes `node.toml`, starts the node, and says what comes next.
-    pub(crate) fn finish(&self, prepared: Prepared) -> Result<(), SetupError> {
+    pub(crate) fn finish(&self, prepared: PreparedNode) -> Result<(), SetupError> {
         install::config(&self.layout, &prepared.text(), |path| check::would_start(&self.layout, path))?;
         self.end_replacing()?;
         let config = check::load(&self.layout.config())?;

@@ -9,7 +9,7 @@ use comity_bench::measure::micros;
 use comity_bench::report::{Row, note, percentile};
 use comity_core::{MemberId, RecordId, SpiffeId, Tier};
 use comity_node::config::Config;
-use comity_node::{Opened, open};
+use comity_node::{OpenedNode, open};
 use comity_tests::Problem;
 use comity_tests::federation::{lay_out, plan};
 use comity_tests::initial_data::InitialData;
@@ -35,7 +35,7 @@ const APPLIED: [(&str, &str); 3] = [
 /// A node with records that its partner has already. It serves nobody.
 struct StockedNode {
     node: Arc<Node>,
-    opened: Opened,
+    opened: OpenedNode,
     partner: MemberId,
     ids: Vec<RecordId>,
     /// The last number that the partner has received.

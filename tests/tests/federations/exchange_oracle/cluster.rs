@@ -9,7 +9,7 @@ use comity_core::members::genesis::{Genesis, GenesisDocument};
 use comity_core::{MemberId, SpiffeId, Tier, Timestamp};
 use comity_demo::federation::{Federation, Host};
 use comity_node::config::Config;
-use comity_node::{Opened, open};
+use comity_node::{OpenedNode, open};
 use comity_store::audit::access_log::{AccessFilter, Order};
 use comity_testkit::wait_until;
 use comity_tests::federation::{lay_out, plan};
@@ -32,7 +32,7 @@ pub struct Cluster {
 
 /// One member's node.
 pub struct TestNode {
-    opened: Opened,
+    opened: OpenedNode,
     /// When the node last searched for expired shares and policies.
     expiry_checked_at: Timestamp,
     pub operator: SpiffeId,

@@ -33,26 +33,26 @@ pub(super) struct Admitter {
 }
 
 /// A person of this member.
-pub(super) struct Identified {
+pub(super) struct IdentifiedPerson {
     /// One for each role, and never none. Only a card has several, all with the same name.
     pub(super) roles: Vec<BrowserPeer>,
     pub(super) has_card: bool,
 }
 
 impl Admitter {
-    pub(super) fn identify(&self, chain: &PresentedChain) -> Result<Identified, RefusedBrowser> {
+    pub(super) fn identify(&self, chain: &PresentedChain) -> Result<IdentifiedPerson, RefusedBrowser> {
         let now = comity_system::now();
         match (chain.identify(self.node.members.member(), &self.trust, now), &self.cards) {
             (Err(RefusedBrowser::Untrusted), Some(cards)) => match &*cards.load() {
                 Ok(cards) => self.holder_of(cards.verify(chain.certificates(), now)?),
                 Err(_) => Err(RefusedBrowser::CardsDisabled),
             },
-            (identified, _) => identified.map(|person| Identified { roles: vec![person], has_card: false }),
+            (identified, _) => identified.map(|person| IdentifiedPerson { roles: vec![person], has_card: false }),
         }
     }
 
     /// INVARIANT: a card counts only while pinning is on. While it is off, one person can list any key.
-    fn holder_of(&self, card: Card) -> Result<Identified, RefusedBrowser> {
+    fn holder_of(&self, card: Card) -> Result<IdentifiedPerson, RefusedBrowser> {
         let member = self.node.members.member();
         let trust = self.trust.load();
         let trust_domain = trust.trust_domain_of(member).ok_or(RefusedBrowser::Untrusted)?;
@@ -63,7 +63,7 @@ impl Admitter {
         if roles.is_empty() {
             return Err(RefusedBrowser::CardNotPinned { card: Box::new(card), is_pinning_on: enforced.is_some() });
         }
-        Ok(Identified { roles, has_card: true })
+        Ok(IdentifiedPerson { roles, has_card: true })
     }
 
     /// Resolves when a card is no longer admitted. The access layer knows nothing of the cards' revocation lists, so it

@@ -13,7 +13,7 @@ use comity_system::now;
 
 use crate::config::{Renewal, Tls};
 use crate::host::program::{self, Call, ProgramError};
-use crate::keys::certificate_files::Replacement;
+use crate::keys::certificate_files::ReplacementLock;
 
 /// How long to wait for a certificate that is not valid yet, because the PKI's clock is ahead.
 const WAIT_MAX_S: i64 = 300;
@@ -85,7 +85,7 @@ impl Fetcher {
     pub(super) async fn renew(&mut self, old: &Credentials) -> Result<Credentials, RenewalError> {
         let files = self.files.clone();
         let (replacement, present_key) = blocking(move || {
-            let replacement = Replacement::begin(&files)?.ok_or(RenewalError::Busy(files.certificate))?;
+            let replacement = ReplacementLock::begin(&files)?.ok_or(RenewalError::Busy(files.certificate))?;
             let present_key = replacement.present_key()?;
             Ok((replacement, present_key))
         })

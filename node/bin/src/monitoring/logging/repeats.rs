@@ -23,21 +23,21 @@ const TEXT_MAX_CHARS: usize = 1_000;
 
 /// Clones share the counts.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Repeats(Arc<Mutex<HashMap<Key, Seen>>>);
+pub(super) struct Repeats(Arc<Mutex<HashMap<Key, MessageHistory>>>);
 
 /// The place in the code, and the message without its fields.
 type Key = (Identifier, String);
 
 #[derive(Debug, Default)]
-struct Seen {
+struct MessageHistory {
     written: u32,
     quiet_intervals: u32,
-    counted: Option<Counted>,
+    counted: Option<SuppressedMessages>,
 }
 
 /// What was not written since the last summary.
 #[derive(Debug, Default)]
-struct Counted {
+struct SuppressedMessages {
     times: u64,
     is_error: bool,
     members: BTreeSet<String>,
@@ -52,7 +52,7 @@ struct Fields {
 }
 
 impl Repeats {
-    fn seen(&self) -> MutexGuard<'_, HashMap<Key, Seen>> {
+    fn seen(&self) -> MutexGuard<'_, HashMap<Key, MessageHistory>> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -64,7 +64,7 @@ impl Repeats {
             seen.quiet_intervals += 1;
             seen.quiet_intervals <= QUIET_INTERVALS
         });
-        for Counted { times: repeated, is_error, members, last: Fields { message, others, .. } } in all {
+        for SuppressedMessages { times: repeated, is_error, members, last: Fields { message, others, .. } } in all {
             let members = (!members.is_empty()).then(|| Vec::from_iter(members).join(","));
             let (members, last) = (members.as_deref(), Some(others.trim_start()).filter(|last| !last.is_empty()));
             if is_error {

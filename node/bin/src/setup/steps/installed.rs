@@ -8,7 +8,7 @@ use crate::config::Config;
 use crate::setup::error::{SetupError, at};
 use crate::setup::layout::Layout;
 use crate::setup::options::Options;
-use crate::setup::settings::Prepared;
+use crate::setup::settings::PreparedNode;
 use crate::setup::{check, install, service};
 
 /// Its configuration, if it is of the member and the federation that the options name.
@@ -47,7 +47,7 @@ pub(super) fn retire(
     layout: &Layout,
     old: &Config,
     joined: &Config,
-    prepared: &mut Prepared,
+    prepared: &mut PreparedNode,
 ) -> Result<(), SetupError> {
     let (path, found) = (layout.config(), federation(layout, old)?);
     let given = Hex32(comity_core::sha256(&fs::read(&joined.genesis).map_err(at(&joined.genesis))?));

@@ -11,12 +11,12 @@ use serde::de::IgnoredAny;
 
 use super::{Setup, repeated};
 use crate::setup::error::{SetupError, at};
-use crate::setup::settings::Prepared;
+use crate::setup::settings::PreparedNode;
 use crate::setup::{ask, contexts, report};
 
 /// The part of `comity member replace-node -o json` that is needed here.
 #[derive(Deserialize)]
-struct Replacement {
+struct ReplaceNodeOutput {
     file: String,
     says: String,
     submitted: bool,
@@ -40,7 +40,7 @@ impl Setup {
     }
 
     /// Signs the replacement of the member's node. Returns `None` until the invitation shows that another member has submitted it.
-    pub(crate) fn replace(&self, invitation: &Path) -> Result<Option<Prepared>, SetupError> {
+    pub(crate) fn replace(&self, invitation: &Path) -> Result<Option<PreparedNode>, SetupError> {
         self.ensure_keys_folder()?;
         let (options, accepted, folder) = (&self.options, self.replacing_file(), self.member_folder());
         repeated::ensure_same_row(&folder, options, None)?;
@@ -63,7 +63,7 @@ impl Setup {
                 replace.option("--recovery-key", &options.recovery_key).option("--endpoint", &options.endpoint);
             let replace = replace.option("--compared", options.compared.iter().map(ToString::to_string));
             let replace = replace.option("--token", &options.token).flag("--allow-older", options.allow_older);
-            let replacement: Replacement =
+            let replacement: ReplaceNodeOutput =
                 replace.option("--federation", &options.federation).file(invitation).run()?;
             if !replacement.submitted {
                 report::replacement_signed(self.member, &replacement.file, &replacement.says);

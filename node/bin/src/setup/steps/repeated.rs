@@ -13,9 +13,9 @@ use crate::setup::error::SetupError;
 use crate::setup::options::Options;
 
 /// An option, its value in a file, and the given one.
-type Compared = (&'static str, String, Option<String>);
+type ComparedOption = (&'static str, String, Option<String>);
 
-fn first_difference(all: impl IntoIterator<Item = Compared>) -> Option<(&'static str, String, String)> {
+fn first_difference(all: impl IntoIterator<Item = ComparedOption>) -> Option<(&'static str, String, String)> {
     all.into_iter().find_map(|(setting, found, given)| Some((setting, found.clone(), given.filter(|it| *it != found)?)))
 }
 
