@@ -15,7 +15,7 @@ mod watched;
 pub use self::access::{Access, InvalidAccess, Part, Touch};
 pub use self::calls::{
     AccessBatch, AccessExport, AccessWatch, ExportChunk, ExportSelection, IndexCheck, IndexProgress, NewestAccesses,
-    Unsearched, WatchRange,
+    UnsearchedParts, WatchRange,
 };
 pub use self::cursor::Cursor;
 pub use self::filter::AccessFilter;
@@ -24,9 +24,9 @@ pub use self::leaf::InvalidLeaf;
 pub(crate) use self::leaf::SentLeaf;
 pub use self::logged::{LoggedAccess, LoggedResource};
 pub use self::not_read::NotRead;
-pub use self::tally::{Seen, Tally};
+pub use self::tally::{Occurrences, Tally};
 pub use self::unfinished::UnfinishedCalls;
-pub use self::watched::Watched;
+pub use self::watched::WatchedResource;
 use crate::connection::Node;
 
 /// An address without its port.
@@ -76,7 +76,11 @@ impl InOrder {
 ///
 /// # Errors
 /// The log was not read completely.
-pub async fn each(node: &Node, filter: &AccessFilter, mut take: impl FnMut(&Access)) -> Result<Unsearched, NotRead> {
+pub async fn each(
+    node: &Node,
+    filter: &AccessFilter,
+    mut take: impl FnMut(&Access),
+) -> Result<UnsearchedParts, NotRead> {
     let mut unfinished = UnfinishedCalls::default();
     let take_if_counted = |access: &Access| {
         if unfinished.take(access) {
@@ -97,7 +101,7 @@ pub async fn each_leaf(
     node: &Node,
     filter: &AccessFilter,
     mut take: impl FnMut(&Access),
-) -> Result<Unsearched, NotRead> {
+) -> Result<UnsearchedParts, NotRead> {
     let mut watch = AccessWatch::open(node, filter, WatchRange::ToPresent { from: 0 }).await?;
     let mut order = InOrder::default();
     let mut of_first_batch = None;

@@ -60,16 +60,16 @@ mod titles;
 
 pub use self::access_level::AccessLevel;
 pub use self::access_log::{ArchivedSegment, ConflictKind, WitnessConflict};
-pub use self::acknowledged::{AcknowledgeError, Acknowledged, AcknowledgedBallot};
+pub use self::acknowledged::{AcknowledgeError, AcknowledgeResult, AcknowledgedBallot};
 pub use self::applicant_copy::{ApplicantCopy, ExportedRecord, ExportedVersion};
-pub use self::approval::{Approval, ApprovalFilter, ApprovalSet, ApprovalState, ListedAlready};
+pub use self::approval::{Approval, ApprovalBatch, ApprovalFilter, ApprovalState, ListedAlready};
 pub use self::attack::ListedAttack;
 pub use self::ballot::next::Next;
 pub use self::ballot::{
     Ballot, BallotError, BallotFilter, BallotKind, BallotState, Equivocation, Hold, HoldEnd, Notice, Silence, Vote,
     WrongBallot,
 };
-pub use self::batch::{LeftOut, RequestedSet};
+pub use self::batch::{LeftOut, RequestedBatch};
 pub use self::batch_item::{BatchItem, ItemState};
 pub use self::case::CaseOutline;
 pub use self::compared_measures::{ComparedMeasure, MeasureParts};
@@ -79,13 +79,13 @@ pub use self::display_names::DisplayNames;
 pub use self::entry::{Entry, EntryFilter, EntryStatus};
 pub use self::erasure::{ErasurePreview, ErasuresPreview, PlannedErasure};
 pub use self::gap_drafts::{DraftedMeasure, GapDraft, GapDrafts, IncompleteMeasure, NewDraft};
-pub use self::gaps::{Drafted, Gap, GapFilter, GapJudgement, Gaps, ScopeVersion};
+pub use self::gaps::{Gap, GapDraftId, GapFilter, GapJudgement, Gaps, ScopeVersion};
 pub use self::holder::{HeldRecord, HeldRecords, Holder};
 pub use self::inquiry::{InquiryState, InquiryStatus};
-pub use self::list_import::{ImportOptions, Imported, ListImport};
+pub use self::list_import::{ImportOptions, ImportResult, ListImport};
 pub use self::list_status::ListStatus;
 pub use self::lost_records::{LostRecord, LostRecords, ReportedTerms, SituationAfterRestore, WithheldShare};
-pub use self::maintenance::{Archived, StoreKeyRotation, declare_loss, start_unconfirmed};
+pub use self::maintenance::{ArchiveResult, StoreKeyRotation, declare_loss, start_unconfirmed};
 pub use self::matching::{
     Candidate, CandidateSupport, MatchDecision, MatchJoin, MatchPair, MatchPairOutcome, MatchPairResult, MatchedRecord,
     MatchedSubject, NewMatchDecision,
@@ -103,7 +103,7 @@ pub use self::omitted_record::OmittedRecord;
 pub use self::open_ballots::OpenBallots;
 pub use self::personal_data_hits::{PersonalDataHit, PersonalDataHits};
 pub use self::pins::PinnedKeys;
-pub use self::policy::{BlockedAnswer, Confirmed, Policy, PolicyCheck};
+pub use self::policy::{BlockedAnswer, Policy, PolicyCheck, RestoreConfirmation};
 pub use self::policy_groups::{PartyGroups, PoliciesRequest};
 pub use self::policy_trial::{
     ActionDecision, CaseOutcome, Condition, Conjunct, Explanation, HardRule, PolicyState, PolicyTest, SimulatedChange,
@@ -118,8 +118,8 @@ pub use self::recall::{
 pub use self::record::calls::{RecordChange, RecordFilter};
 pub use self::record::drafts::{Draft, DraftWrite, DraftWritten};
 pub use self::record::feed::{RecordEvent, RecordEvents, RecordFeed};
-pub use self::record::filtered::{Filtered, NeedsItsId};
-pub use self::record::{Record, RecordState, Released, Share, ViewDocument};
+pub use self::record::filtered::{FilteredDrafts, NeedsItsId};
+pub use self::record::{Record, RecordState, ReleasedDocument, Share, ViewDocument};
 pub use self::refused_page::PageRefusal;
 pub use self::release::{NewReleaseRequest, OnwardRelease, ReleaseState, ReleaseTerms};
 pub use self::release_preview::{ReleasePreview, ShareRequest};

@@ -33,7 +33,7 @@ use crate::anomalies::{Anomalies, AnomalySearch, Start, thresholds};
 use crate::connection::Node;
 use crate::log_check::{LogCheck, LogFault};
 use crate::log_proof::Older;
-use crate::log_trust::{NotProven, Reading};
+use crate::log_trust::{LogReadStep, NotProven};
 
 /// The most weeks of the chart.
 const WEEKS_MAX: usize = 53;
@@ -108,9 +108,9 @@ pub struct Report {
     /// How many leaves of the period were read.
     pub total_leaves: u64,
     /// Each of them is in one of these rows. Those that another section explains come first.
-    pub leaves: Vec<Counted>,
+    pub leaves: Vec<FigureCount>,
     /// Empty if the leaves do not match the checkpoint.
-    pub figures: Vec<Counted>,
+    pub figures: Vec<FigureCount>,
     /// How many accesses are missing from the figures, because those would be too many.
     pub left_out: u64,
     pub losses: Vec<Loss>,
@@ -132,7 +132,7 @@ pub struct UnreadArchives {
 }
 
 #[derive(Debug, Clone, Serialize)]
-pub struct Counted {
+pub struct FigureCount {
     #[serde(flatten)]
     pub figure: Figure,
     pub count: u64,
@@ -171,7 +171,7 @@ impl From<Access> for UnfinishedCall {
 
 /// What is counted while the log is read.
 #[derive(Debug)]
-struct Counting {
+struct FigureCounter {
     selection: Selection,
     zone: TimeZone,
     previous: Option<SignOff>,
@@ -191,7 +191,7 @@ struct Counting {
     fault: Option<LogFault>,
 }
 
-impl Counting {
+impl FigureCounter {
     fn new(selection: Selection, options: &ReportOptions, previous: Option<SignOff>) -> Self {
         let rules = options.rules.clone().unwrap_or_else(|| thresholds::usual(options.zone.clone()));
         Self {
@@ -286,17 +286,17 @@ impl Report {
         let (previous, now) = (sign_off::last(node).await?, comity_system::now());
         let until = options.until.map_or(now, |until| until.min(now));
         let period = Selection::after(previous.as_ref(), options.since, until);
-        let begin = |size| Counting::new(Selection { size, ..period }, &options, previous.clone());
+        let begin = |size| FigureCounter::new(Selection { size, ..period }, &options, previous.clone());
         let mut counting = begin(0);
         let mut archives = ArchivedLeaves::read(Vec::new());
-        let read = |reading: Reading<'_>| match reading {
-            Reading::Begins { size } => {
+        let read = |reading: LogReadStep<'_>| match reading {
+            LogReadStep::Begins { size } => {
                 counting = begin(size);
                 archives = ArchivedLeaves::read(options.archives.clone());
             }
-            Reading::Leaf(number, leaf) => counting.take(number, Some(leaf)),
-            Reading::Archived(number, hash) => counting.take(number, archives.take(number, hash).as_ref()),
-            Reading::Progress(leaves) => progress(leaves, counting.selection.size),
+            LogReadStep::Leaf(number, leaf) => counting.take(number, Some(leaf)),
+            LogReadStep::Archived(number, hash) => counting.take(number, archives.take(number, hash).as_ref()),
+            LogReadStep::Progress(leaves) => progress(leaves, counting.selection.size),
         };
         let mut check = Box::pin(LogCheck::reading(node, options.older.clone(), read)).await?;
         if matches!(check.fault, None | Some(LogFault::Archives(_))) {
@@ -308,9 +308,9 @@ impl Report {
         }
         let unread_archives = counting.unread_archives();
         let history_from = counting.archived.map(|archived| archived.before_leaf);
-        let Counting { mut selection, figures, losses, unfinished, anomalies, late, ahead, total, leaves, .. } =
+        let FigureCounter { mut selection, figures, losses, unfinished, anomalies, late, ahead, total, leaves, .. } =
             counting;
-        let mut leaves = Vec::from_iter(leaves.into_iter().map(|(figure, count)| Counted { figure, count }));
+        let mut leaves = Vec::from_iter(leaves.into_iter().map(|(figure, count)| FigureCount { figure, count }));
         leaves.sort_by_key(|row| row.figure.subject.is_empty());
         // A search for the rows of a figure need not read earlier leaves then.
         selection.start.late_from = selection.start.late_from.filter(|_| late > 0);
@@ -332,7 +332,7 @@ impl Report {
             left_out: figures.left_out(),
             figures: figures
                 .rows()
-                .map(|(figure, seen)| Counted { figure: figure.clone(), count: seen.times })
+                .map(|(figure, seen)| FigureCount { figure: figure.clone(), count: seen.times })
                 .collect(),
             losses,
             unfinished: unfinished.into_accesses().into_iter().map(UnfinishedCall::from).collect(),
@@ -348,18 +348,18 @@ impl Report {
         [serde_json::to_vec_pretty(self).unwrap_or_default(), b"\n".to_vec()].concat()
     }
 
-    pub fn section(&self, section: Section) -> impl Iterator<Item = &Counted> {
+    pub fn section(&self, section: Section) -> impl Iterator<Item = &FigureCount> {
         self.figures.iter().filter(move |counted| counted.figure.section == section)
     }
 
     /// A section as a table: the kinds that occur, and for each subject and object its figure of each kind.
-    pub fn grid(&self, section: Section) -> (Vec<&'static str>, Vec<Vec<Counted>>) {
+    pub fn grid(&self, section: Section) -> (Vec<&'static str>, Vec<Vec<FigureCount>>) {
         let has = |kind: &&str| self.section(section).any(|counted| counted.figure.kind == *kind);
         let kinds = Vec::from_iter(section.kinds().iter().copied().filter(has));
         let mut rows = BTreeMap::new();
-        for Counted { figure, count } in self.section(section) {
+        for FigureCount { figure, count } in self.section(section) {
             let none =
-                |kind: &&str| Counted { figure: Figure { kind: (*kind).to_owned(), ..figure.clone() }, count: 0 };
+                |kind: &&str| FigureCount { figure: Figure { kind: (*kind).to_owned(), ..figure.clone() }, count: 0 };
             let row =
                 rows.entry((&figure.subject, &figure.object)).or_insert_with(|| Vec::from_iter(kinds.iter().map(none)));
             row.iter_mut().filter(|cell| cell.figure == *figure).for_each(|cell| cell.count = *count);
@@ -368,12 +368,13 @@ impl Report {
     }
 
     /// The last year's weeks from the first to the last with an access, each by its Monday.
-    pub fn weeks(&self) -> Vec<(Date, Counted)> {
-        let monday = |counted: &Counted| Some((counted.figure.subject.parse::<Date>().ok()?, counted.count));
+    pub fn weeks(&self) -> Vec<(Date, FigureCount)> {
+        let monday = |counted: &FigureCount| Some((counted.figure.subject.parse::<Date>().ok()?, counted.count));
         let counts: BTreeMap<Date, u64> = self.section(Section::Weeks).filter_map(monday).collect();
         let (Some(first), Some(last)) = (counts.keys().next(), counts.keys().last()) else { return Vec::new() };
         let mondays = last.series((-1).weeks()).take_while(|day| day >= first).take(WEEKS_MAX);
-        let week = |day| (day, Counted { figure: Figure::week(day), count: counts.get(&day).copied().unwrap_or(0) });
+        let week =
+            |day| (day, FigureCount { figure: Figure::week(day), count: counts.get(&day).copied().unwrap_or(0) });
         Vec::from_iter(mondays).into_iter().rev().map(week).collect()
     }
 

@@ -10,7 +10,7 @@ use comity_core::list::{Command, EntryId, Ground, Motion};
 use crate::answer::{Approval, BatchItem};
 use crate::connection::Node;
 use crate::signing::{self, InvalidToSign, ItemSignature, SigningKeyFile, ToSign, WrongCommand};
-use crate::tabled::{Tabled, TabledText};
+use crate::tabled::{TabledCommand, TabledText};
 
 /// The checked commands of a set, with the numbers of their items.
 #[derive(Debug, Clone)]
@@ -19,7 +19,7 @@ pub struct BatchToSign(Vec<(usize, ToSign)>);
 impl ToSign {
     /// Whether the command depends on a statement of reasons that is not the one in the details.
     pub fn has_other_statement(&self, details: &Details) -> bool {
-        let Some(TabledText::Statement(signed)) = self.tabled.as_ref().map(Tabled::text) else { return false };
+        let Some(TabledText::Statement(signed)) = self.tabled.as_ref().map(TabledCommand::text) else { return false };
         let shown = match details.action.commands() {
             [CommandAction::Motion { statement, .. }] => Some(statement),
             _ => details.statement.as_ref(),
@@ -59,7 +59,7 @@ impl BatchToSign {
         let mut commands = Vec::new();
         for item in items.iter().filter(|item| item.is_open() && !struck.contains(&item.number)) {
             let Some(to_sign) = item.to_sign(node)? else { continue };
-            let motion = to_sign.tabled.as_ref().map(Tabled::motion);
+            let motion = to_sign.tabled.as_ref().map(TabledCommand::motion);
             let is_item = set.item(item.number).is_some_and(|action| {
                 is_command_of(action, &to_sign.command, motion, set.class())
                     && item.details.as_ref().is_none_or(|details| is_shown(details, action, &to_sign))
@@ -128,11 +128,12 @@ fn is_command_of(action: &CommandAction, command: &Command, motion: Option<&Moti
 
 /// Whether the details show this action, and the text that the command depends on.
 fn is_shown(details: &Details, action: &CommandAction, to_sign: &ToSign) -> bool {
-    let has_text = match to_sign.tabled.as_ref().map(Tabled::text) {
+    let has_text = match to_sign.tabled.as_ref().map(TabledCommand::text) {
         Some(TabledText::Subject(part)) => details.new_text().as_ref() == Some(&**part),
         _ => !to_sign.has_other_statement(details),
     };
-    let has_motion = details.motion.as_ref().is_none_or(|it| Some(it) == to_sign.tabled.as_ref().map(Tabled::motion));
+    let has_motion =
+        details.motion.as_ref().is_none_or(|it| Some(it) == to_sign.tabled.as_ref().map(TabledCommand::motion));
     has_text && has_motion && details.action.commands() == std::slice::from_ref(action)
 }
 

@@ -24,7 +24,7 @@ pub struct Trust {
 
 /// A bundle that was verified.
 #[derive(Debug, Clone)]
-pub struct Verified {
+pub struct VerifiedBundle {
     /// What the leaves prove, if the signatures are trusted.
     pub proven: Proven,
     /// The valid signatures. The caller must decide whether they are enough.
@@ -33,7 +33,7 @@ pub struct Verified {
 
 /// Why a bundle is not valid.
 #[derive(Debug, thiserror::Error)]
-pub enum Unverified {
+pub enum BundleFault {
     #[error("{path}: cannot be read: {error}", path = .path.display())]
     Read { path: PathBuf, error: io::Error },
     #[error(transparent)]
@@ -46,7 +46,7 @@ pub enum Unverified {
     Damaged(io::Error),
 }
 
-impl Unverified {
+impl BundleFault {
     pub(crate) fn of_read(path: &Path, error: io::Error) -> Self {
         // Errors of the file itself come from the system. The others come from the decompression.
         match error.raw_os_error() {
@@ -65,8 +65,8 @@ pub fn verify(
     trust: &Trust,
     wanted: Vec<u64>,
     mut leaf: impl FnMut(LeafBytes<'_>),
-) -> Result<Verified, Unverified> {
-    let failed = |error| Unverified::of_read(path, error);
+) -> Result<VerifiedBundle, BundleFault> {
+    let failed = |error| BundleFault::of_read(path, error);
     let mut file = bundle_file::open(path).map_err(failed)?;
     let mut checker = Checker::new(trust, wanted);
     let mut piece = vec![0; PIECE_BYTES];
@@ -105,13 +105,13 @@ impl<'a> Checker<'a> {
     ///
     /// # Errors
     /// The first problem.
-    pub fn push(&mut self, bytes: &[u8], leaf: impl FnMut(LeafBytes<'_>)) -> Result<(), Unverified> {
+    pub fn push(&mut self, bytes: &[u8], leaf: impl FnMut(LeafBytes<'_>)) -> Result<(), BundleFault> {
         let pushed = self.verifier.push(bytes, leaf);
         // If the signatures are wrong, the rest of the bundle does not matter.
         if let (None, Some(header)) = (&self.attested, self.verifier.header()) {
             if header.federation != self.trust.federation {
                 let (found, expected) = (header.federation, self.trust.federation);
-                return Err(Unverified::OtherFederation { found, expected });
+                return Err(BundleFault::OtherFederation { found, expected });
             }
             self.attested = Some(self.trust.roster.attest(&header.note)?);
         }
@@ -122,10 +122,10 @@ impl<'a> Checker<'a> {
     ///
     /// # Errors
     /// The bundle is incomplete or invalid.
-    pub fn finish(self) -> Result<Verified, Unverified> {
+    pub fn finish(self) -> Result<VerifiedBundle, BundleFault> {
         let proven = self.verifier.finish()?;
         match self.attested {
-            Some(attested) => Ok(Verified { proven, attested }),
+            Some(attested) => Ok(VerifiedBundle { proven, attested }),
             None => Err(InvalidBundle::Truncated { leaf: None }.into()),
         }
     }
@@ -135,8 +135,8 @@ impl<'a> Checker<'a> {
 ///
 /// # Errors
 /// It is not a bundle of this federation, or its signatures are not valid.
-pub fn peek(path: &Path, trust: &Trust) -> Result<Attested, Unverified> {
-    let failed = |error| Unverified::of_read(path, error);
+pub fn peek(path: &Path, trust: &Trust) -> Result<Attested, BundleFault> {
+    let failed = |error| BundleFault::of_read(path, error);
     let mut bytes = Vec::new();
     let most = HEADER_MAX_BYTES + NOTE_MAX_BYTES + OLDER_MAX * 64 * 32;
     bundle_file::open(path).map_err(failed)?.take(most as u64).read_to_end(&mut bytes).map_err(failed)?;

@@ -22,7 +22,7 @@ use tonic::{GrpcMethod, Request, Status};
 
 use crate::contexts::Context;
 use crate::ending::{CertificateEnding, ends_soon};
-use crate::freshness::{Freshness, IgnoreAge, Observed};
+use crate::freshness::{Freshness, IgnoreAge, ObservedCalls};
 use crate::refusal::Unreachable;
 use crate::roster_files::{InvalidRow, WrongRow, anchors, own_member, own_row};
 use comity_system::roster_files::{RosterFileError, read_genesis};
@@ -31,7 +31,7 @@ use comity_system::roster_files::{RosterFileError, read_genesis};
 const ANSWER_MAX_BYTES: usize = 32 * 1024 * 1024;
 
 /// A channel that adds the time limit and the accepted age of the answer to every call.
-pub type Calls = Observed<InterceptedService<Channel, Calling>>;
+pub type Calls = ObservedCalls<InterceptedService<Channel, CallSettings>>;
 
 /// Allows the node to answer with data that may be old.
 const READ_HEADER: &str = "comity-read";
@@ -51,7 +51,7 @@ pub struct Node {
 
 /// Settings for each call.
 #[derive(Debug, Clone, Copy)]
-pub struct Calling {
+pub struct CallSettings {
     pub timeout: Duration,
     /// Whether the answer may be old.
     pub stale_ok: bool,
@@ -59,7 +59,7 @@ pub struct Calling {
     pub long_calls_ok: bool,
 }
 
-impl Calling {
+impl CallSettings {
     fn timeout_of(&self, method: Option<&GrpcMethod<'_>>) -> Duration {
         let rpc = method
             .filter(|_| self.long_calls_ok)
@@ -68,7 +68,7 @@ impl Calling {
     }
 }
 
-impl tonic::service::Interceptor for Calling {
+impl tonic::service::Interceptor for CallSettings {
     fn call(&mut self, mut request: Request<()>) -> Result<Request<()>, Status> {
         request.set_timeout(self.timeout_of(request.extensions().get::<GrpcMethod<'static>>()));
         Ok(if self.stale_ok { stale(request) } else { request })
@@ -117,7 +117,7 @@ impl Node {
     ///
     /// # Errors
     /// A file of the context cannot be used, or the node was not reached or has a wrong identity.
-    pub async fn connect(context: &Context, calling: Calling, freshness: Freshness) -> Result<Self, NotConnected> {
+    pub async fn connect(context: &Context, calling: CallSettings, freshness: Freshness) -> Result<Self, NotConnected> {
         Self::connect_as(None, context, calling, freshness).await
     }
 
@@ -128,7 +128,7 @@ impl Node {
     pub async fn connect_as(
         credentials: Option<Credentials>,
         context: &Context,
-        calling: Calling,
+        calling: CallSettings,
         freshness: Freshness,
     ) -> Result<Self, NotConnected> {
         let genesis = read_genesis(&context.genesis)?;
@@ -154,7 +154,7 @@ impl Node {
         let connector =
             MemberConnector::new(&credentials, SharedTrust::new(trust), Expectation::node_of(row.member), limits)?;
         let first_failure = connector.first_failure();
-        // The channel enforces the time limit that `Calling` sets on each request.
+        // The channel enforces the time limit that `CallSettings` sets on each request.
         let endpoint = Endpoint::from_shared(format!("http://{}", context.endpoint))
             .map_err(|_| NotConnected::Endpoint { endpoint: context.endpoint.clone() })?;
         let channel =
@@ -164,7 +164,7 @@ impl Node {
                     None => NotConnected::Dial { endpoint: context.endpoint.clone(), source },
                 }
             })?;
-        let calls = Observed::new(InterceptedService::new(channel, calling), freshness, first_failure);
+        let calls = ObservedCalls::new(InterceptedService::new(channel, calling), freshness, first_failure);
         let signing_key = context.signing_key.clone();
         let (genesis, known) = (Arc::new(genesis), Arc::new(Known::FOUNDERS));
         Ok(Self { calls, genesis, row, caller, ending, signing_key, request_id: None, known })
@@ -179,7 +179,7 @@ impl Node {
     /// of the caller's certificate. There is no signing key.
     pub fn in_process(
         channel: Channel,
-        calling: Calling,
+        calling: CallSettings,
         genesis: Arc<Genesis>,
         row: RosterMember,
         caller: SpiffeId,
@@ -192,8 +192,11 @@ impl Node {
             holder: caller.clone(),
             member: Some(row.member),
         });
-        let calls =
-            Observed::new(InterceptedService::new(channel, calling), Freshness::default(), FirstFailure::default());
+        let calls = ObservedCalls::new(
+            InterceptedService::new(channel, calling),
+            Freshness::default(),
+            FirstFailure::default(),
+        );
         Self {
             calls,
             genesis,
@@ -379,7 +382,7 @@ mod tests {
     #[test]
     fn a_long_call_gets_the_time_that_the_node_allows() {
         let seconds = |long_calls_ok, service: &str, method: &str| {
-            let calling = Calling { timeout: Duration::from_secs(30), stale_ok: false, long_calls_ok };
+            let calling = CallSettings { timeout: Duration::from_secs(30), stale_ok: false, long_calls_ok };
             calling.timeout_of(Some(&GrpcMethod::new(service, method))).as_secs()
         };
         assert_eq!(seconds(true, "comity.v1.SetService", "CastVotes"), 600);

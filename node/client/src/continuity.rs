@@ -3,12 +3,12 @@
 use comity_core::audit::access::{Unattested, parse_log_origin};
 use comity_core::signatures::checkpoint::{Checkpoint, SignedCheckpoint};
 
-use crate::bundle::{Trust, Verified};
+use crate::bundle::{Trust, VerifiedBundle};
 use crate::log_proof::{Losses, Older, Tampering, incarnation};
 
 /// The result for a bundle that contradicts no older checkpoint.
 #[derive(Debug, Default)]
-pub struct Continued {
+pub struct ContinuityResult {
     /// The checkpoints that the log continues, or whose missing leaves it declares as lost.
     pub older: Vec<Older>,
     /// Whether the node has restored its log since the remembered checkpoint, and the bundle does not declare that loss. Never set for a
@@ -34,12 +34,12 @@ pub enum NotContinued {
     LeftOut { source_name: String },
 }
 
-impl Continued {
+impl ContinuityResult {
     /// Checks a bundle from a file. `losses` are those that its leaves declare.
     ///
     /// # Errors
     /// It contradicts a checkpoint, or does not prove that it continues one that a person named.
-    pub fn of_file(verified: &Verified, losses: &Losses, older: Vec<Older>) -> Result<Self, NotContinued> {
+    pub fn of_file(verified: &VerifiedBundle, losses: &Losses, older: Vec<Older>) -> Result<Self, NotContinued> {
         let mut continued = Self::default();
         for older in older {
             if is_continued(verified, losses, &older, None)? {
@@ -56,7 +56,7 @@ impl Continued {
     /// # Errors
     /// As for a file. Also if the log is shorter than the remembered checkpoint, or the node left out a proof.
     pub fn of_export(
-        verified: &Verified,
+        verified: &VerifiedBundle,
         losses: &Losses,
         older: Vec<Older>,
         log_size: u64,
@@ -94,7 +94,7 @@ impl Older {
 /// Whether the bundle proves that its log continues a checkpoint, or declares the loss of its leaves. `false` if it neither proves nor
 /// contradicts that. `log_size` is the present number of leaves, if the node was asked.
 fn is_continued(
-    verified: &Verified,
+    verified: &VerifiedBundle,
     losses: &Losses,
     older: &Older,
     log_size: Option<u64>,
@@ -144,7 +144,7 @@ mod tests {
     }
 
     /// All of a log of 20 leaves. Of the earlier roots, only that at 10 leaves is known.
-    fn verified() -> Verified {
+    fn verified() -> VerifiedBundle {
         let federation = Federation::new(3);
         let roster = LogRoster::of_genesis(&federation.genesis);
         let trust = Trust { federation: federation.genesis.federation(), roster };
@@ -158,13 +158,13 @@ mod tests {
         Older { source: "monday".into(), checkpoint, is_named }
     }
 
-    fn of_file(older: Older) -> Result<Continued, NotContinued> {
-        Continued::of_file(&verified(), &Losses::default(), vec![older])
+    fn of_file(older: Older) -> Result<ContinuityResult, NotContinued> {
+        ContinuityResult::of_file(&verified(), &Losses::default(), vec![older])
     }
 
     /// The node's log has 30 leaves.
-    fn of_export(older: Older) -> Result<Continued, NotContinued> {
-        Continued::of_export(&verified(), &Losses::default(), vec![older], 30)
+    fn of_export(older: Older) -> Result<ContinuityResult, NotContinued> {
+        ContinuityResult::of_export(&verified(), &Losses::default(), vec![older], 30)
     }
 
     #[test]

@@ -53,13 +53,13 @@ impl Freshness {
 /// Calls whose answers' age is noted. Their errors say if TLS ended the connection, and if a change may have been
 /// made all the same.
 #[derive(Debug, Clone)]
-pub struct Observed<S> {
+pub struct ObservedCalls<S> {
     calls: S,
     freshness: Freshness,
     first_failure: FirstFailure,
 }
 
-impl<S> Observed<S> {
+impl<S> ObservedCalls<S> {
     pub fn new(calls: S, freshness: Freshness, first_failure: FirstFailure) -> Self {
         Self { calls, freshness, first_failure }
     }
@@ -69,7 +69,7 @@ impl<S> Observed<S> {
     }
 }
 
-impl<S, B, R> Service<http::Request<B>> for Observed<S>
+impl<S, B, R> Service<http::Request<B>> for ObservedCalls<S>
 where
     S: Service<http::Request<B>, Response = http::Response<R>>,
     S::Future: Send + 'static,

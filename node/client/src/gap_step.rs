@@ -10,7 +10,7 @@ use comity_core::subjects::subject::SourceRecord;
 use crate::answer::{Candidate, Gap, Snapshot};
 use crate::connection::Node;
 use crate::refusal::CallError;
-use crate::undecided::Undecided;
+use crate::undecided::UndecidedPairs;
 
 /// What a member does next about a gap. Any gap can also be dismissed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -108,7 +108,7 @@ pub fn by_change(gaps: &[(Gap, GapStep)]) -> Vec<Vec<&(Gap, GapStep)>> {
 pub struct GapSteps {
     own: MemberId,
     /// The pairs that may make gaps false.
-    pub undecided: Undecided,
+    pub undecided: UndecidedPairs,
     /// The newest snapshot of each list.
     pub lists: Vec<Snapshot>,
 }
@@ -119,7 +119,11 @@ impl GapSteps {
     /// # Errors
     /// A call fails.
     pub async fn get(node: &Node) -> Result<Self, CallError> {
-        Ok(Self { own: node.member(), undecided: Undecided::get(node).await?, lists: Snapshot::newest(node).await? })
+        Ok(Self {
+            own: node.member(),
+            undecided: UndecidedPairs::get(node).await?,
+            lists: Snapshot::newest(node).await?,
+        })
     }
 
     /// The next step for a gap. A review is left to the members whose gap it is, because it closes that for all.
@@ -171,7 +175,7 @@ mod tests {
             let (member, author) = (list.to_uppercase(), "spiffe://fr.comity.example/operator/desk-1".into());
             Snapshot::read(v1::Snapshot { list: list.into(), member, author, ..Default::default() }).unwrap()
         };
-        let undecided = Undecided::new(Vec::from_iter(other.map(|other| pair(other).unwrap())));
+        let undecided = UndecidedPairs::new(Vec::from_iter(other.map(|other| pair(other).unwrap())));
         let steps = GapSteps { own: "FR".parse().unwrap(), undecided, lists: ["fr", "ca"].map(list).into() };
         steps.of(&Gap::read(gap).unwrap())
     }

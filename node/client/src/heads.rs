@@ -32,13 +32,13 @@ pub struct VerifiedHeads {
     pub trust: Trust,
     /// The present checkpoint, signed with the node's present key.
     pub head: SignedCheckpoint,
-    pub cosigned: Cosigned,
+    pub cosigned: CosignedHead,
     member: MemberId,
 }
 
 /// The checkpoint that the node names as cosigned, or its present one if it names none.
 #[derive(Debug, Clone)]
-pub struct Cosigned {
+pub struct CosignedHead {
     pub checkpoint: Checkpoint,
     /// Its valid signatures.
     pub attested: Attested,
@@ -141,9 +141,9 @@ impl Heads {
         let cosigned = match self.witnessed {
             Some(note) => {
                 let attested = trust.roster.attest(&note)?;
-                Cosigned { checkpoint: note.checkpoint, is_confirmed: attested.is_witnessed(), attested }
+                CosignedHead { checkpoint: note.checkpoint, is_confirmed: attested.is_witnessed(), attested }
             }
-            None => Cosigned { checkpoint: self.head.checkpoint.clone(), attested, is_confirmed: false },
+            None => CosignedHead { checkpoint: self.head.checkpoint.clone(), attested, is_confirmed: false },
         };
         if !cosigned.attested.is_witnessed() && !accepts_uncosigned {
             return Err(WrongSignatures::TooFewCosigners(Box::new(cosigned.attested)));

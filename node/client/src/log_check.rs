@@ -5,9 +5,9 @@ use comity_core::signatures::checkpoint::SignedCheckpoint;
 use crate::accesses::{IndexCheck, IndexProgress};
 use crate::answer::ArchivedSegment;
 use crate::connection::Node;
-use crate::heads::Cosigned;
+use crate::heads::CosignedHead;
 use crate::log_proof::{Losses, Older, Tampering};
-use crate::log_trust::{NotProven, Reading, UnprovenLog, prove_whole_log, verified_heads};
+use crate::log_trust::{LogReadStep, NotProven, UnprovenLog, prove_whole_log, verified_heads};
 use crate::refusal::CallError;
 
 /// The result of a check that was completed.
@@ -16,7 +16,7 @@ pub struct LogCheck {
     /// The node's present checkpoint.
     pub head: SignedCheckpoint,
     /// The newest checkpoint that other members have cosigned.
-    pub cosigned: Cosigned,
+    pub cosigned: CosignedHead,
     /// The number of leaves of which only the hashes were checked.
     pub archived: u64,
     /// The losses that the log declares.
@@ -46,10 +46,10 @@ impl LogCheck {
     /// The checkpoints are not valid, or the node did not answer.
     pub async fn run(node: &Node, mut progress: impl FnMut(u64, u64)) -> Result<Self, NotProven> {
         let mut all = 0;
-        let read = |reading: Reading<'_>| match reading {
-            Reading::Begins { size } => all = size,
-            Reading::Progress(leaves) => progress(leaves, all),
-            Reading::Leaf(..) | Reading::Archived(..) => {}
+        let read = |reading: LogReadStep<'_>| match reading {
+            LogReadStep::Begins { size } => all = size,
+            LogReadStep::Progress(leaves) => progress(leaves, all),
+            LogReadStep::Leaf(..) | LogReadStep::Archived(..) => {}
         };
         Self::reading(node, Vec::new(), read).await
     }
@@ -58,7 +58,7 @@ impl LogCheck {
     pub(crate) async fn reading(
         node: &Node,
         older: Vec<Older>,
-        mut read: impl FnMut(Reading<'_>),
+        mut read: impl FnMut(LogReadStep<'_>),
     ) -> Result<Self, NotProven> {
         let mut check = Box::pin(Self::of_leaves(node, older.clone(), &mut read)).await?;
         // Leaves may have been archived during the read. Only a newer checkpoint includes the record of that.
@@ -73,7 +73,11 @@ impl LogCheck {
         Ok(check)
     }
 
-    async fn of_leaves(node: &Node, older: Vec<Older>, read: &mut impl FnMut(Reading<'_>)) -> Result<Self, NotProven> {
+    async fn of_leaves(
+        node: &Node,
+        older: Vec<Older>,
+        read: &mut impl FnMut(LogReadStep<'_>),
+    ) -> Result<Self, NotProven> {
         let heads = verified_heads(node).await?;
         if heads.cosigned.attested.member != node.member() {
             return Err(NotProven::Others);

@@ -17,7 +17,7 @@ const RUNS_MAX: usize = 150_000;
 
 /// A loss that a leaf of the log declares.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Declared {
+pub struct ProvenLoss {
     pub leaf: u64,
     pub loss: DeclaredLoss,
 }
@@ -26,7 +26,7 @@ pub struct Declared {
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Losses {
     keys: Vec<VerifyingKey>,
-    found: Vec<Declared>,
+    found: Vec<ProvenLoss>,
 }
 
 impl Losses {
@@ -41,7 +41,7 @@ impl Losses {
             && let Some(loss) = read().and_then(|record| record.loss)
             && loss.is_signed_by(&self.keys)
         {
-            self.found.push(Declared { leaf, loss: *loss });
+            self.found.push(ProvenLoss { leaf, loss: *loss });
         }
     }
 
@@ -51,7 +51,7 @@ impl Losses {
     }
 
     /// The declared loss of leaves that a checkpoint covers, if there is one.
-    pub fn covering(&self, head: &Checkpoint) -> Option<(&Declared, &LostRange)> {
+    pub fn covering(&self, head: &Checkpoint) -> Option<(&ProvenLoss, &LostRange)> {
         self.found
             .iter()
             .find_map(|declared| declared.loss.lost.iter().find(|lost| lost.covers(head)).map(|lost| (declared, lost)))
@@ -69,7 +69,7 @@ impl Losses {
     }
 
     /// The losses in the order of the log.
-    pub fn iter(&self) -> impl Iterator<Item = &Declared> {
+    pub fn iter(&self) -> impl Iterator<Item = &ProvenLoss> {
         self.found.iter()
     }
 }

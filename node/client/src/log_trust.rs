@@ -7,9 +7,9 @@ use comity_proto::v1;
 use tokio::task::JoinSet;
 
 use crate::accesses::{Access, AccessExport, ExportSelection, InvalidLeaf, SentLeaf};
-use crate::bundle::{Checker, Trust, Unverified};
+use crate::bundle::{BundleFault, Checker, Trust};
 use crate::connection::Node;
-use crate::heads::{Cosigned, Heads, NoHeads, UnverifiedHeads, VerifiedHeads};
+use crate::heads::{CosignedHead, Heads, NoHeads, UnverifiedHeads, VerifiedHeads};
 use crate::list_export::NoList;
 use crate::log_proof::{Older, Proof, Tampering};
 use crate::refusal::CallError;
@@ -31,7 +31,7 @@ pub enum UnprovenLog {
 
 /// A step of reading a whole log. No leaf is proven before the end.
 #[derive(Debug, Clone, Copy)]
-pub enum Reading<'a> {
+pub enum LogReadStep<'a> {
     /// Whatever was read before does not count.
     Begins { size: u64 },
     /// The next leaf.
@@ -51,10 +51,10 @@ pub async fn prove_whole_log(
     node: &Node,
     heads: &VerifiedHeads,
     older: Vec<Older>,
-    mut read: impl FnMut(Reading<'_>),
+    mut read: impl FnMut(LogReadStep<'_>),
 ) -> Result<Proof, UnprovenLog> {
     let size = heads.head.checkpoint.size;
-    read(Reading::Begins { size });
+    read(LogReadStep::Begins { size });
     let mut proof = heads.begin_proof(older)?;
     let fetch = |first| {
         let mut client = node.audit();
@@ -76,13 +76,13 @@ pub async fn prove_whole_log(
                 break;
             }
             match SentLeaf::try_from(leaf)? {
-                SentLeaf::Whole(leaf) => proof.push(number, &leaf).map(|()| read(Reading::Leaf(number, &leaf)))?,
+                SentLeaf::Whole(leaf) => proof.push(number, &leaf).map(|()| read(LogReadStep::Leaf(number, &leaf)))?,
                 SentLeaf::Archived(hash) => {
-                    proof.push_archived(number, hash).map(|()| read(Reading::Archived(number, hash)))?
+                    proof.push_archived(number, hash).map(|()| read(LogReadStep::Archived(number, hash)))?
                 }
             }
         }
-        read(Reading::Progress(proof.wanted().unwrap_or(size)));
+        read(LogReadStep::Progress(proof.wanted().unwrap_or(size)));
     }
     Ok(proof.finish()?)
 }
@@ -103,7 +103,7 @@ pub enum NotProven {
     #[error(transparent)]
     Call(#[from] CallError),
     #[error(transparent)]
-    Unverified(#[from] Unverified),
+    Unverified(#[from] BundleFault),
     #[error("the node's checkpoint: {0}")]
     Checkpoint(InvalidCheckpoint),
     #[error(transparent)]
@@ -134,14 +134,14 @@ pub async fn prove(node: &Node, leaves: Vec<u64>) -> Result<ProvenLeaves, NotPro
 ///
 /// # Errors
 /// The node does not send its checkpoints, or they are not valid.
-pub async fn cosigned_checkpoint(node: &Node) -> Result<Cosigned, NotProven> {
+pub async fn cosigned_checkpoint(node: &Node) -> Result<CosignedHead, NotProven> {
     let heads = verified_heads(node).await?;
     if heads.cosigned.attested.member != node.member() {
         return Err(NotProven::Others);
     }
     // Nothing is confirmed if the present checkpoint is older than the cosigned one.
     let is_confirmed = heads.cosigned.is_confirmed && heads.begin_proof(Vec::new()).is_ok();
-    Ok(Cosigned { is_confirmed, ..heads.cosigned })
+    Ok(CosignedHead { is_confirmed, ..heads.cosigned })
 }
 
 /// Too few cosignatures are accepted, because the caller shows how many there are.
@@ -156,13 +156,13 @@ pub(crate) async fn verified_heads(node: &Node) -> Result<VerifiedHeads, NotProv
     })
 }
 
-fn verified(trust: &Trust, bundle: &[u8]) -> Result<ProvenLeaves, Unverified> {
+fn verified(trust: &Trust, bundle: &[u8]) -> Result<ProvenLeaves, BundleFault> {
     let (mut checker, mut accesses) = (Checker::new(trust, Vec::new()), Vec::new());
     checker.push(bundle, |leaf| accesses.push((leaf.number, leaf.read())))?;
     let verified = checker.finish()?;
     let accesses = accesses.into_iter().map(|(leaf, record)| Ok(Access { leaf, record: record? }));
     Ok(ProvenLeaves {
-        accesses: accesses.collect::<Result<_, Unverified>>()?,
+        accesses: accesses.collect::<Result<_, BundleFault>>()?,
         size: verified.proven.header.note.checkpoint.size,
         attested: verified.attested,
     })

@@ -12,7 +12,7 @@ pub use comity_identity::SigningKeyFile;
 use comity_proto::v1;
 
 use crate::connection::Node;
-use crate::tabled::{self, InvalidTabled, MissingText, Tabled};
+use crate::tabled::{self, InvalidTabled, MissingText, TabledCommand};
 use crate::wire::item_number;
 
 /// What a person is asked to sign, and what it is about.
@@ -20,7 +20,7 @@ use crate::wire::item_number;
 pub struct ToSign {
     pub command: Command,
     /// What the command tables, or what the ballot decides that it acts on.
-    pub tabled: Option<Tabled>,
+    pub tabled: Option<TabledCommand>,
 }
 
 impl ToSign {
@@ -96,7 +96,7 @@ pub(crate) fn read(
         return Err(WrongCommand::OtherMember(command.member()).into());
     }
     let tabled = match tabled::ballot_of(&command) {
-        Some(ballot) => Some(Tabled::read(node, ballot, tabled)?),
+        Some(ballot) => Some(TabledCommand::read(node, ballot, tabled)?),
         None => None,
     };
     Ok(ToSign { command, tabled })

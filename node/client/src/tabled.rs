@@ -11,7 +11,7 @@ use crate::connection::Node;
 
 /// A tabling command and its text. The ballot's id is computed from them.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Tabled {
+pub struct TabledCommand {
     table: Table,
     text: TabledText,
 }
@@ -61,7 +61,7 @@ pub struct MissingText {
     pub ballot: BallotId,
 }
 
-impl Tabled {
+impl TabledCommand {
     /// Compares what the node says with the ballot's id.
     ///
     /// # Errors
@@ -166,16 +166,16 @@ mod tests {
     fn an_id_stands_for_one_motion_and_one_text() {
         let motion = Motion::Suspend { target: "DE".parse().unwrap() };
         let (federation, id, wire) = tabled(motion, br#"{"statement":"It voted twice."}"#);
-        let read = Tabled::check(federation, id, Some(&wire)).unwrap();
+        let read = TabledCommand::check(federation, id, Some(&wire)).unwrap();
         assert_eq!(read.in_words(), "suspend DE");
 
         let is_refused = |wire: Option<&v1::Tabled>, id, problem: &str| {
-            let refused = Tabled::check(federation, id, wire).unwrap_err().to_string();
+            let refused = TabledCommand::check(federation, id, wire).unwrap_err().to_string();
             assert!(refused.contains(problem), "{refused}");
         };
         is_refused(None, id, "did not send what was tabled");
         is_refused(Some(&wire), Hex32([0; 32]), "does not match this id");
-        let bare = Tabled::check(federation, id, Some(&v1::Tabled { text: None, ..wire.clone() })).unwrap();
+        let bare = TabledCommand::check(federation, id, Some(&v1::Tabled { text: None, ..wire.clone() })).unwrap();
         assert!(bare.in_words().contains("its text is missing") && bare.ensure_text(id).is_err());
         let mut other = wire.clone();
         other.text.as_mut().unwrap().text = br#"{"statement":"It paid."}"#.to_vec();
@@ -190,7 +190,7 @@ mod tests {
         }
         let (_, id, wire) = tabled(Motion::Suspend { target: "DE".parse().unwrap() }, b"no statement");
         is_refused(Some(&wire), id, "the text that was tabled");
-        let elsewhere = Tabled::check(Hex32([8; 32]), id, Some(&wire)).unwrap_err().to_string();
+        let elsewhere = TabledCommand::check(Hex32([8; 32]), id, Some(&wire)).unwrap_err().to_string();
         assert!(elsewhere.contains("another federation"), "{elsewhere}");
     }
 }

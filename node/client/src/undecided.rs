@@ -11,12 +11,12 @@ use crate::refusal::CallError;
 
 /// The undecided pairs that concern the coalition, the most likely first.
 #[derive(Debug)]
-pub struct Undecided(Vec<(Candidate, [Records; 2])>);
+pub struct UndecidedPairs(Vec<(Candidate, [Records; 2])>);
 
 /// The records of one subject.
 type Records = BTreeSet<SourceRecord>;
 
-impl Undecided {
+impl UndecidedPairs {
     /// The most pairs that are read.
     pub const MAX: u16 = 1_000;
 

@@ -15,7 +15,7 @@ use comity_bench::command_line::ConsoleOptions;
 use comity_bench::measure::{Measurement, micros};
 use comity_bench::process::WatchedProcess;
 use comity_bench::report::{Row, note};
-use comity_client::{Calling, ContextsFile, Freshness, Node};
+use comity_client::{CallSettings, ContextsFile, Freshness, Node};
 use comity_core::Role;
 use comity_demo::federation::{Federation, Plan};
 use comity_testkit::{PATIENCE, wait_until};
@@ -67,7 +67,7 @@ async fn measure(
     let host = federation.hosts.first().ok_or("no hosts")?;
     let (id, context) =
         ContextsFile::read(&federation.contexts())?.choose(Some(&host.context(Role::Operator, "desk-1")))?;
-    let calling = Calling { timeout: PATIENCE, stale_ok: false, long_calls_ok: false };
+    let calling = CallSettings { timeout: PATIENCE, stale_ok: false, long_calls_ok: false };
     let node = Box::pin(Node::connect(&context, calling, Freshness::default())).await?;
     wait_until("the open ballots", async || match answers::open_ballots(&node).await {
         Ok(open) => (open >= OPEN_BALLOTS).then_some(Ok(())),

@@ -2,7 +2,8 @@
 
 use comity_client::answer::{Ballot, BallotFilter, BallotState, Policy, WrongBallot};
 use comity_client::{
-    CallError, Calling, Context, ContextsFile, Freshness, Node, NotConnected, StatusCode, Unreachable, UnreachableCause,
+    CallError, CallSettings, Context, ContextsFile, Freshness, Node, NotConnected, StatusCode, Unreachable,
+    UnreachableCause,
 };
 use comity_core::Role::Operator;
 use comity_core::list::{BallotId, BallotOutcome, Choice};
@@ -16,8 +17,12 @@ fn context(setup: &Setup, member: &str) -> Context {
 }
 
 async fn connect(context: &Context) -> Result<Node, NotConnected> {
-    Node::connect(context, Calling { timeout: PATIENCE, stale_ok: false, long_calls_ok: false }, Freshness::default())
-        .await
+    Node::connect(
+        context,
+        CallSettings { timeout: PATIENCE, stale_ok: false, long_calls_ok: false },
+        Freshness::default(),
+    )
+    .await
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -3,7 +3,7 @@
 use std::ops::ControlFlow;
 use std::path::PathBuf;
 
-pub(super) use comity_client::accesses::{Access, Seen, Tally};
+pub(super) use comity_client::accesses::{Access, Occurrences, Tally};
 use comity_client::accesses::{NotRead, UnfinishedCalls};
 use comity_offline::failure::Failure;
 
@@ -56,7 +56,7 @@ async fn look_for_ends(
 }
 
 /// The number of accesses and the times of the first and the last, as three cells of a table.
-pub(super) fn cells(seen: &Seen) -> [String; 3] {
+pub(super) fn cells(seen: &Occurrences) -> [String; 3] {
     [seen.times.to_string(), when::stated(seen.first.to_jiff()), when::stated(seen.last.to_jiff())]
 }
 

@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use comity_client::accesses::{AccessExport, ExportSelection};
-use comity_client::bundle::{Checker, Trust, Verified};
-use comity_client::continuity::Continued;
+use comity_client::bundle::{Checker, Trust, VerifiedBundle};
+use comity_client::continuity::ContinuityResult;
 use comity_client::heads::VerifiedHeads;
 use comity_client::log_proof::{Losses, Older, incarnation};
 use comity_core::MemberId;
@@ -134,7 +134,7 @@ fn refuse_to_replace(out: &Path, force: bool) -> Result<(), Failure> {
 }
 
 struct FetchedBundle {
-    verified: Verified,
+    verified: VerifiedBundle,
     /// The older checkpoints that the log is proven to continue.
     continued: Vec<Older>,
     /// The leaf, if the bundle has exactly one.
@@ -184,7 +184,7 @@ async fn fetch(
             now.size
         ));
     }
-    let continued = Continued::of_export(&verified, &losses, older, head.checkpoint.size)
+    let continued = ContinuityResult::of_export(&verified, &losses, older, head.checkpoint.size)
         .map_err(|problem| not_continued("access log", &problem))?;
     if continued.was_restored {
         session.output.note("the log was restored since it was last verified here: comity audit verify");
@@ -196,7 +196,7 @@ async fn fetch(
 }
 
 struct ReceivedBundle {
-    verified: Verified,
+    verified: VerifiedBundle,
     only: Option<(u64, AccessRecord)>,
     losses: Losses,
     file: Option<NewFile>,

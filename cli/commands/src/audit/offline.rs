@@ -2,8 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
-use comity_client::bundle::{self, Trust, Verified};
-use comity_client::continuity::Continued;
+use comity_client::bundle::{self, Trust, VerifiedBundle};
+use comity_client::continuity::ContinuityResult;
 use comity_client::log_proof::{Older, incarnation};
 use comity_core::audit::access::parse_log_origin;
 use comity_offline::failure::Failure;
@@ -38,7 +38,7 @@ pub(crate) fn run(
     let verified = verified.map_err(|problem| unproven(&what, &problem))?;
     trust_options.expect_witnesses(&what, &verified.attested, EXPORT_AGAIN)?;
     let continued =
-        Continued::of_file(&verified, &losses, older).map_err(|problem| not_continued(&what, &problem))?.older;
+        ContinuityResult::of_file(&verified, &losses, older).map_err(|problem| not_continued(&what, &problem))?.older;
     let note = &verified.proven.header.note;
     if let Some(save) = save {
         session.write_new(save, &note.to_bytes(), false)?;
@@ -63,7 +63,12 @@ pub(crate) fn run(
 }
 
 /// Remembers the bundle's checkpoint if enough members cosigned it and it is consistent with the remembered one.
-fn remember(session: &Session<'_>, trust: &Trust, verified: &Verified, continued: &[Older]) -> Result<(), Failure> {
+fn remember(
+    session: &Session<'_>,
+    trust: &Trust,
+    verified: &VerifiedBundle,
+    continued: &[Older],
+) -> Result<(), Failure> {
     let note = &verified.proven.header.note;
     let Some(party) = trust.roster.get(verified.attested.member) else { return Ok(()) };
     let remembered = RememberedCheckpoint::named(session, trust.federation, &party.trust_domain)?;

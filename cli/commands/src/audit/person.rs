@@ -8,7 +8,7 @@ use comity_offline::failure::Failure;
 use comity_offline::page::Style;
 use serde::Serialize;
 
-use super::access::{Access, Seen, Tally, cells, each};
+use super::access::{Access, Occurrences, Tally, cells, each};
 use super::filter::{Filter, Period, Person};
 use super::sections::Sections;
 use crate::connection::session::Session;
@@ -108,7 +108,7 @@ struct ActivityView {
 struct AddressView {
     from: String,
     #[serde(flatten)]
-    seen: Seen,
+    seen: Occurrences,
 }
 
 #[derive(Debug, Serialize)]
@@ -118,11 +118,11 @@ struct KindView {
     outcome: &'static str,
     reason: String,
     #[serde(flatten)]
-    seen: Seen,
+    seen: Occurrences,
 }
 
 impl KindView {
-    fn new(kind: &Kind, seen: Seen) -> Self {
+    fn new(kind: &Kind, seen: Occurrences) -> Self {
         let Kind { action, resource, outcome, reason } = kind.clone();
         Self { action, resource, outcome, reason, seen }
     }

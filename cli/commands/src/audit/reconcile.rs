@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use comity_client::bundle::{self, Trust, Verified};
+use comity_client::bundle::{self, Trust, VerifiedBundle};
 use comity_core::audit::access::bundle::InvalidBundle;
 use comity_core::audit::access::reconcile::{Direction, Irreconcilable, Item, Side, reconcile};
 use comity_core::counted;
@@ -70,7 +70,7 @@ fn side(path: &Path, trust: &Trust, options: &TrustOptions, partner: MemberId) -
             problem = side.take(leaf).err();
         }
     });
-    let verified: Verified = verified.map_err(|problem| unproven(&what, &problem))?;
+    let verified: VerifiedBundle = verified.map_err(|problem| unproven(&what, &problem))?;
     options.expect_witnesses(&what, &verified.attested, EXPORT_AGAIN)?;
     match problem {
         None => {

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use comity_client::audit_report::{self, Counted, LogState, Report, ReportOptions, Section};
+use comity_client::audit_report::{self, FigureCount, LogState, Report, ReportOptions, Section};
 use comity_client::log_trust::NotProven;
 use comity_core::audit::anomaly::AppliedRule;
 use comity_core::messages::rpc::Rpc;
@@ -162,7 +162,7 @@ fn page(report: &Report, style: &Style) -> String {
         let kinds = Vec::from_iter(
             kinds.iter().map(|kind| if *kind == "recall" { "NOTICES".into() } else { kind.to_uppercase() }),
         );
-        let row = |row: Vec<Counted>| {
+        let row = |row: Vec<FigureCount>| {
             let subject = |name: &str| if section == Section::Exports { who(name, "this node") } else { name.into() };
             let names = row.iter().take(1).flat_map(|it| [subject(&it.figure.subject), it.figure.object.clone()]);
             names.take(headings.len()).chain(row.iter().map(|it| it.count.to_string())).collect()
@@ -174,7 +174,7 @@ fn page(report: &Report, style: &Style) -> String {
     let refusals =
         refusals.map(|it| vec![who(&it.figure.subject, "strangers"), it.figure.kind.clone(), it.count.to_string()]);
     list(&mut page, report, title(Section::Refusals), &["WHO", "REASON", "TIMES"], refusals);
-    let changes = report.section(Section::Changes).map(|Counted { figure, count }| {
+    let changes = report.section(Section::Changes).map(|FigureCount { figure, count }| {
         let change = Rpc::find(&figure.kind).map_or(figure.kind.as_str(), |rpc| rpc.english);
         vec![who(&figure.subject, "this node"), figure.object.clone(), change.to_owned(), count.to_string()]
     });
@@ -243,7 +243,7 @@ fn rules(page: &mut Sections, report: &Report) {
 
 /// All rows are shown, so that they add up.
 fn leaves(page: &mut Sections, report: &Report) {
-    let row = |Counted { figure, count }: &Counted| match figure.subject.parse() {
+    let row = |FigureCount { figure, count }: &FigureCount| match figure.subject.parse() {
         Ok(section) => [format!("above: {}", title(section)), String::new(), count.to_string()],
         Err(_) => [figure.kind.clone(), figure.object.clone(), count.to_string()],
     };

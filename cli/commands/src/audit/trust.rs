@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use clap::Args;
 use comity_client::Node;
-use comity_client::bundle::{Trust, Unverified};
+use comity_client::bundle::{BundleFault, Trust};
 use comity_client::continuity::NotContinued;
 use comity_client::heads::{UnverifiedHeads, VerifiedHeads, WrongSignatures};
 use comity_client::list_export::NoList;
@@ -148,9 +148,9 @@ fn too_few_cosigners(what: &str, attested: &Attested, next: &str) -> Failure {
 }
 
 /// The failure for an invalid bundle.
-pub(crate) fn unproven(what: &str, problem: &Unverified) -> Failure {
+pub(crate) fn unproven(what: &str, problem: &BundleFault) -> Failure {
     match problem {
-        Unverified::Read { .. } => Failure::error(problem),
+        BundleFault::Read { .. } => Failure::error(problem),
         _ => {
             let failure = Failure::new(Exit::VerificationFailed, format!("{what}: NOT PROVEN: {problem}"));
             failure.next("keep the file as it is, and ask for a new export")

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use comity_client::bundle::Verified;
-use comity_client::log_proof::{Declared, Losses, Older};
+use comity_client::bundle::VerifiedBundle;
+use comity_client::log_proof::{Losses, Older, ProvenLoss};
 use comity_core::Timestamp;
 use comity_core::audit::access::bundle::Shape;
 use comity_core::audit::access::{AccessRecord, LostRange};
@@ -68,7 +68,7 @@ pub(crate) struct LossView {
 
 /// The losses that a log's leaves declare.
 pub(crate) fn losses(losses: &Losses) -> Vec<LossView> {
-    let view = |declared: &Declared| {
+    let view = |declared: &ProvenLoss| {
         let (leaf, loss) = (declared.leaf, declared.loss.clone());
         let view = move |lost: &LostRange| LossView {
             leaf,
@@ -121,7 +121,7 @@ struct ContinuesView {
 }
 
 impl BundleView {
-    pub(crate) fn new(verified: &Verified, continued: &[Older], declared: &Losses) -> Self {
+    pub(crate) fn new(verified: &VerifiedBundle, continued: &[Older], declared: &Losses) -> Self {
         let (proven, attested) = (&verified.proven, &verified.attested);
         let (header, checkpoint) = (&proven.header, &proven.header.note.checkpoint);
         let cosigner = |(member, seconds): &(comity_core::MemberId, u64)| CosignerView {

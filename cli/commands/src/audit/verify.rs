@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use comity_client::accesses::{IndexCheck, IndexProgress};
 use comity_client::answer::ArchivedSegment;
 use comity_client::log_proof::Tampering;
-use comity_client::log_trust::{Reading, UnprovenLog, prove_whole_log};
+use comity_client::log_trust::{LogReadStep, UnprovenLog, prove_whole_log};
 use comity_core::counted;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
@@ -37,8 +37,8 @@ pub(crate) async fn run(
         // The node checks its index while the leaves are read.
         let index = IndexCheck::start(&node).await.map_err(|error| asked.refused(error))?;
         let bar = progress(session, heads.head.checkpoint.size);
-        let draw = |reading: Reading<'_>| {
-            if let Reading::Progress(leaves) = reading {
+        let draw = |reading: LogReadStep<'_>| {
+            if let LogReadStep::Progress(leaves) = reading {
                 bar.set_position(leaves);
             }
         };

@@ -2,7 +2,7 @@
 
 use std::str::FromStr;
 
-use comity_client::accesses::{Part, Touch, Watched};
+use comity_client::accesses::{Part, Touch, WatchedResource};
 use comity_core::RecordId;
 use comity_core::counted;
 use comity_core::messages::reason::Reason;
@@ -11,7 +11,7 @@ use comity_offline::failure::Failure;
 use comity_offline::page::Style;
 use serde::Serialize;
 
-use super::access::{Access, Seen, Tally, UNFINISHED, cells, each};
+use super::access::{Access, Occurrences, Tally, UNFINISHED, cells, each};
 use super::filter::{Filter, Period};
 use super::sections::Sections;
 use crate::connection::refusal::CallContext;
@@ -46,7 +46,7 @@ impl FromStr for RecordOrBallot {
 pub(super) async fn run(session: &mut Session<'_>, record: RecordOrBallot, time: Period) -> Result<(), Failure> {
     let RecordOrBallot(record) = record;
     let is_bounded = time.since.is_some() || time.until.is_some() || !time.files.is_empty();
-    let watched = Watched::get(&session.node().await?, &record).await;
+    let watched = WatchedResource::get(&session.node().await?, &record).await;
     let watched = watched.map_err(|error| match error.reason() {
         Some(reason @ Reason::RecipientHoldsNoList) => {
             let message = format!("a recipient has no list, so it cannot tell what {record} is: ask for its proposal");
@@ -86,7 +86,7 @@ pub(super) async fn run(session: &mut Session<'_>, record: RecordOrBallot, time:
 
 #[derive(Debug)]
 struct WhoSaw {
-    watched: Watched,
+    watched: WatchedResource,
     rows: Tally<Touch>,
 }
 
@@ -152,11 +152,11 @@ struct Row {
     policies: Vec<String>,
     reason: String,
     #[serde(flatten)]
-    seen: Seen,
+    seen: Occurrences,
 }
 
 impl Row {
-    fn new(kind: &Touch, seen: Seen) -> Self {
+    fn new(kind: &Touch, seen: Occurrences) -> Self {
         Self {
             id: None,
             party: kind.party.map(|party| party.to_string()).unwrap_or_default(),
@@ -294,7 +294,7 @@ mod tests {
     const RECORD: &str = "FR-P-0000000000000000";
 
     fn nobody() -> WhoSaw {
-        WhoSaw { watched: Watched::alone(RECORD), rows: Tally::default() }
+        WhoSaw { watched: WatchedResource::alone(RECORD), rows: Tally::default() }
     }
 
     #[test]
@@ -320,7 +320,7 @@ mod tests {
     #[test]
     fn the_answer_for_an_entry_has_the_readers_of_its_case_each_with_their_id() {
         let ids = ["CW-2026-0001".to_owned(), RECORD.to_owned(), "ab".repeat(32)];
-        let mut seen = WhoSaw { watched: Watched { ids: ids.to_vec() }, rows: Tally::default() };
+        let mut seen = WhoSaw { watched: WatchedResource { ids: ids.to_vec() }, rows: Tally::default() };
         for id in &ids {
             seen.take(id, &access(1, "operator/desk-1", "TaskService/ListTasks", vec![AccessedResource::resource(id)]));
         }

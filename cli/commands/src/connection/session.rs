@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 use std::time::Duration;
 
-use comity_client::{Calling, Context, ContextError, ContextsFile, Freshness, Node};
+use comity_client::{CallSettings, Context, ContextError, ContextsFile, Freshness, Node};
 use comity_offline::failure::Failure;
 pub(crate) use comity_offline::session::GlobalOptions;
 use comity_offline::session::{Session as OfflineSession, TIMEOUT_DEFAULT_MS};
@@ -101,7 +101,7 @@ impl<'a> Session<'a> {
     }
 
     async fn connect_within(&self, context: &Context, timeout: Duration) -> Result<Node, Failure> {
-        let calling = Calling { timeout, stale_ok: self.options.stale_ok, long_calls_ok: false };
+        let calling = CallSettings { timeout, stale_ok: self.options.stale_ok, long_calls_ok: false };
         let node = Node::connect(context, calling, self.freshness.clone()).await.explained()?;
         let known = known_at_desk(self.state_folder().ok().as_deref(), &context.genesis, node.genesis());
         let node = node.knowing(known);

@@ -2,7 +2,7 @@
 
 use clap::{ArgGroup, Args};
 use comity_client::Node;
-use comity_client::answer::{Ballot, BallotFilter, Entry, GapFilter, Gaps, RequestedSet};
+use comity_client::answer::{Ballot, BallotFilter, Entry, GapFilter, Gaps, RequestedBatch};
 use comity_core::list::{BallotOutcome, EntryId, Ground, Motion};
 use comity_core::official::gaps::GapKind;
 use comity_offline::failure::Failure;
@@ -55,7 +55,7 @@ pub(super) async fn run(session: &mut Session<'_>, options: DelistOptions) -> Re
     } else {
         chosen.named()?
     };
-    let requested = RequestedSet::delist(&node, &entries, ground, &statement).await;
+    let requested = RequestedBatch::delist(&node, &entries, ground, &statement).await;
     let requested = requested.map_err(|error| set_refused("delistings", error))?;
     approve::deferred_set_with_texts(session, &node, requested, |it| it.delists(&entries, ground, &statement)).await
 }

@@ -2,7 +2,7 @@
 
 use clap::{ArgGroup, Args};
 use comity_client::Node;
-use comity_client::answer::{Entry, EntryFilter, NewReviewReasons, RequestedSet, Tasks};
+use comity_client::answer::{Entry, EntryFilter, NewReviewReasons, RequestedBatch, Tasks};
 use comity_core::Tier;
 use comity_core::list::{Command, EntryId};
 use comity_core::records::marking::Compartment;
@@ -62,7 +62,7 @@ pub(super) async fn run(session: &mut Session<'_>, options: &ReviewOptions) -> R
     } else {
         options.chosen.named()?
     };
-    let requested = RequestedSet::review(&node, &entries, options.reasons()).await;
+    let requested = RequestedBatch::review(&node, &entries, options.reasons()).await;
     let requested = requested.map_err(|error| set_refused("reviews", error))?;
     let is_asked = |c: &Command| matches!(c, Command::Review(review) if entries.contains(&review.entry));
     approve::deferred_set(session, &node, requested, is_asked).await

@@ -1,20 +1,20 @@
 //! Formats what was tabled: the motion, and the text that the ballot's id depends on.
 
-use comity_client::{Tabled, TabledText, fingerprints};
+use comity_client::{TabledCommand, TabledText, fingerprints};
 use comity_core::list::Motion;
 use comity_offline::page::Page;
 
 use crate::records::documents;
 
 /// Shows the whole motion and its text.
-pub(crate) fn show(page: &mut Page, tabled: &Tabled) {
+pub(crate) fn show(page: &mut Page, tabled: &TabledCommand) {
     page.field("decides", tabled.in_words());
     page.field("tabled by", tabled.member().to_string());
     show_rest(page, tabled);
 }
 
 /// Shows the details that the motion's summary leaves out.
-pub(crate) fn show_rest(page: &mut Page, tabled: &Tabled) {
+pub(crate) fn show_rest(page: &mut Page, tabled: &TabledCommand) {
     show_keys(page, tabled.motion());
     match tabled.text() {
         TabledText::Missing => {

@@ -5,7 +5,7 @@ mod partner;
 use clap::Subcommand;
 use comity_client::Node;
 use comity_client::answer::{
-    self, Archived, ArchivedSegment, CommandHistory, LostLeaves, NodeStatus, NodeWarning, ServingState,
+    self, ArchiveResult, ArchivedSegment, CommandHistory, LostLeaves, NodeStatus, NodeWarning, ServingState,
     StoreKeyRotation,
 };
 use comity_core::counted;
@@ -174,8 +174,8 @@ async fn archive(session: &mut Session<'_>, before: TimeArgument) -> Result<(), 
     session.output.note(&format!("leaves from before {}", before.said()));
     let mut segments = Vec::new();
     let unreviewed = loop {
-        let Archived { segment, remaining, unreviewed } =
-            Archived::next(&node, before.0).await.map_err(|e| asked.refused(e))?;
+        let ArchiveResult { segment, remaining, unreviewed } =
+            ArchiveResult::next(&node, before.0).await.map_err(|e| asked.refused(e))?;
         let Some(segment) = segment else { break unreviewed };
         if remaining > 0 {
             session.output.note(&format!("{}; {} to go", segment.file, counted(remaining, "leaf")));

@@ -1,6 +1,6 @@
 //! Formats records, public parts and subjects as readable pages.
 
-use comity_client::answer::{Released, ViewDocument};
+use comity_client::answer::{ReleasedDocument, ViewDocument};
 use comity_core::list::consolidated_text::ConsolidatedText;
 use comity_core::official::designation::Designation;
 use comity_core::records::document::{Attribution, Collected, CustodyEvent, Document, Purpose, ReadBody, SourcesBody};
@@ -155,7 +155,7 @@ pub(crate) fn whole_text(page: &mut Page, text: &ConsolidatedText) {
 /// What a partner released, document by document.
 pub(crate) fn view(page: &mut Page, released: &ViewDocument) {
     match released.read() {
-        Some(Released::Discover(view)) => {
+        Some(ReleasedDocument::Discover(view)) => {
             marking(page, &view.marking);
             let terms = view.terms.unwrap_or_default();
             page.field("held until", terms.until.map(when::local_core).unwrap_or_default());
@@ -163,9 +163,9 @@ pub(crate) fn view(page: &mut Page, released: &ViewDocument) {
             page.field("released for", purpose.text);
             page.field("use", purpose.intended_use.map(|it| it.in_words()).unwrap_or_default());
         }
-        Some(Released::Read(view)) => body(page, &view.body.upgraded()),
-        Some(Released::ReadSources(view)) => sources_body(page, &view.body),
-        Some(Released::Links(view)) => links(page, view.links.iter().map(ToString::to_string)),
+        Some(ReleasedDocument::Read(view)) => body(page, &view.body.upgraded()),
+        Some(ReleasedDocument::ReadSources(view)) => sources_body(page, &view.body),
+        Some(ReleasedDocument::Links(view)) => links(page, view.links.iter().map(ToString::to_string)),
         None => unknown(page, &released.view, released.document.as_ref()),
     }
 }

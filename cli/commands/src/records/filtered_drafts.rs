@@ -1,7 +1,7 @@
 //! Leaves out, and names, the drafts that a filter does not take along.
 
 use comity_client::Node;
-use comity_client::answer::{Draft, Filtered, NeedsItsId};
+use comity_client::answer::{Draft, FilteredDrafts, NeedsItsId};
 use comity_offline::failure::Failure;
 use comity_offline::page::one_line;
 
@@ -12,7 +12,7 @@ use crate::connection::session::Session;
 /// would have changed or sent it.
 pub(crate) async fn leave_out(
     node: &Node,
-    filtered: Filtered,
+    filtered: FilteredDrafts,
     drafts: &mut Vec<Draft>,
     is_at_stake: impl Fn(&Draft) -> bool,
     session: &mut Session<'_>,
@@ -37,6 +37,6 @@ pub(crate) async fn leave_out(
         session.output.note(&format!("left out: {id} ({title}): {why}. To include it, name it by its id"));
         false
     });
-    let remembered = Filtered::remember(node, &higher).await;
+    let remembered = FilteredDrafts::remember(node, &higher).await;
     remembered.map_err(|error| CallContext::about("the drafts", "comity proposal list").refused(error))
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use clap::Args;
 use comity_client::Node;
-use comity_client::answer::{Draft, Filtered, LeftOut, MixedText, Record, RequestedSet};
+use comity_client::answer::{Draft, FilteredDrafts, LeftOut, MixedText, Record, RequestedBatch};
 use comity_core::list::{Command, EntryId, Motion};
 use comity_core::records::document::LinkTarget;
 use comity_core::{FieldProblem, RecordId};
@@ -52,7 +52,7 @@ pub(super) async fn table(session: &mut Session<'_>, options: TableOptions) -> R
         return Err(failure.next("comity proposal list"));
     }
     let requested =
-        RequestedSet::table(&node, &proposals, is_filter).await.map_err(|error| set_refused("proposals", error))?;
+        RequestedBatch::table(&node, &proposals, is_filter).await.map_err(|error| set_refused("proposals", error))?;
     let asked: BTreeSet<RecordId> = proposals.iter().map(|(id, _)| *id).collect();
     let is_asked = |command: &Command| matches!(command, Command::Table(table) if table.motion.proposal().is_some_and(|id| asked.contains(&id)));
     let is_incomplete = |item: &LeftOut| matches!(item.problem, Some(FieldProblem::NoCase | FieldProblem::Unfinished));
@@ -92,7 +92,8 @@ async fn taken_along(
 ) -> Result<Vec<ProposalArgument>, Failure> {
     let ids: Vec<RecordId> = proposals.iter().map(|(id, _)| *id).collect();
     let mut drafts = Draft::list(node, &ids).await.map_err(|error| set_refused("proposals", error))?;
-    filtered_drafts::leave_out(node, Filtered::drafts(&drafts).for_tabling(), &mut drafts, |_| true, session).await?;
+    filtered_drafts::leave_out(node, FilteredDrafts::drafts(&drafts).for_tabling(), &mut drafts, |_| true, session)
+        .await?;
     let mut taken: BTreeSet<RecordId> = drafts.iter().map(|draft| draft.id).collect();
     for MixedText { id, name, records } in
         MixedText::list(node, None).await.map_err(|error| set_refused("proposals", error))?

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use comity_client::answer::{ArchivedSegment, Snapshot};
-use comity_client::{Calling, Context, ContextsFile, Freshness, Node};
+use comity_client::{CallSettings, Context, ContextsFile, Freshness, Node};
 use comity_core::{Role, Timestamp};
 use comity_identity::with_causes;
 
@@ -71,7 +71,7 @@ impl Job {
 
     /// Makes a call that needs the job's role and pin. Returns the expiry of its certificate, if that is near.
     fn call(&self, context: &Context) -> Result<Option<Timestamp>, Box<dyn std::error::Error>> {
-        let calling = Calling { timeout: CALL_WITHIN, stale_ok: true, long_calls_ok: false };
+        let calling = CallSettings { timeout: CALL_WITHIN, stale_ok: true, long_calls_ok: false };
         tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(Box::pin(async {
             let node = Node::connect(context, calling, Freshness::default()).await?;
             if self.role == Role::Auditor {

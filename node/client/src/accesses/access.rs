@@ -68,7 +68,7 @@ impl Access {
         }
     }
 
-    fn touch(&self, (resource, version, view, policies): Thing) -> Touch {
+    fn touch(&self, (resource, version, view, policies): ResourceKey) -> Touch {
         let record = &self.record;
         let part = match (record.outcome, record.action.as_str(), &record.who) {
             _ if record.begun_call().is_some() => Part::Unfinished,
@@ -101,9 +101,9 @@ impl Access {
 }
 
 /// Resource, version, view and policies.
-type Thing = (String, String, String, BTreeSet<String>);
+type ResourceKey = (String, String, String, BTreeSet<String>);
 
-fn key(touched: &AccessedResource) -> Thing {
+fn key(touched: &AccessedResource) -> ResourceKey {
     let version = touched.version.map(|version| version.to_string()).unwrap_or_default();
     let view = touched.view.clone().unwrap_or_default();
     (touched.resource.clone(), version, view, touched.because.iter().cloned().collect())

@@ -16,7 +16,7 @@ use crate::wire::{instant, text_or_empty, to_wire};
 
 /// What a search could not read.
 #[derive(Debug, Clone, Copy, Default)]
-pub struct Unsearched {
+pub struct UnsearchedParts {
     /// Leaves before this one can be missing, because their archives are not at the node.
     pub archived: u64,
     /// When a loss was declared. Leaves from before that may be missing.
@@ -29,17 +29,17 @@ pub struct NewestAccesses {
     /// Newest first.
     pub accesses: Vec<LoggedAccess>,
     pub has_more: bool,
-    pub unsearched: Unsearched,
+    pub unsearched: UnsearchedParts,
 }
 
 impl NewestAccesses {
     pub async fn get(node: &Node, filter: &AccessFilter, limit: usize) -> Result<Self, CallError> {
-        let last = &Mutex::new(Unsearched::default());
+        let last = &Mutex::new(UnsearchedParts::default());
         let (accesses, has_more) = collect(limit, |page_size, page_token| async move {
             let request = v1::ListAccessRecordsRequest { page_size, page_token, filter: Some(filter.to_proto()) };
             let page = node.audit().list_access_records(request).await?.into_inner();
             *last.lock().unwrap_or_else(PoisonError::into_inner) =
-                Unsearched { archived: page.archived, loss_time: instant(page.loss_time.as_ref()) };
+                UnsearchedParts { archived: page.archived, loss_time: instant(page.loss_time.as_ref()) };
             Ok((page.records.into_iter().map(LoggedAccess::from).collect(), page.next_page_token))
         })
         .await?;
@@ -74,7 +74,7 @@ pub struct AccessBatch {
     pub next: u64,
     pub is_last: bool,
     /// Only in the first batch.
-    pub unsearched: Unsearched,
+    pub unsearched: UnsearchedParts,
 }
 
 impl AccessWatch {
@@ -100,7 +100,7 @@ impl AccessWatch {
             accesses: batch.records.into_iter().map(|it| LoggedAccess { log: self.log.clone(), ..it.into() }).collect(),
             next: batch.next,
             is_last: batch.done,
-            unsearched: Unsearched { archived: batch.archived, loss_time: instant(batch.loss_time.as_ref()) },
+            unsearched: UnsearchedParts { archived: batch.archived, loss_time: instant(batch.loss_time.as_ref()) },
         }))
     }
 }

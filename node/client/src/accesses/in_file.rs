@@ -9,7 +9,7 @@ use comity_core::audit::access::bundle::BundleVerifier;
 
 use super::filter::AccessFilter;
 use super::logged::LoggedAccess;
-use crate::bundle::{PIECE_BYTES, Unverified};
+use crate::bundle::{BundleFault, PIECE_BYTES};
 use crate::bundle_file;
 
 /// Passes the matching accesses to `take`, in order, until it breaks. It checks no signatures, so verify the file first.
@@ -20,7 +20,7 @@ pub fn search<B>(
     path: &Path,
     wanted: &AccessFilter,
     mut take: impl FnMut(LoggedAccess) -> ControlFlow<B>,
-) -> Result<ControlFlow<B>, Unverified> {
+) -> Result<ControlFlow<B>, BundleFault> {
     each_leaf(path, |number, leaf| match leaf.read() {
         Ok(record) if wanted.matches(&record) => take(LoggedAccess::of(number, record)),
         _ => ControlFlow::Continue(()),
@@ -31,8 +31,8 @@ pub fn search<B>(
 pub(crate) fn each_leaf<B>(
     path: &Path,
     mut take: impl FnMut(u64, AccessLeaf) -> ControlFlow<B>,
-) -> Result<ControlFlow<B>, Unverified> {
-    let unread = |error| Unverified::of_read(path, error);
+) -> Result<ControlFlow<B>, BundleFault> {
+    let unread = |error| BundleFault::of_read(path, error);
     let mut file = bundle_file::open(path).map_err(unread)?;
     let mut reader = BundleVerifier::new(Vec::new());
     let mut piece = vec![0; PIECE_BYTES];

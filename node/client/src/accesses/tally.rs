@@ -12,7 +12,7 @@ const ROWS_MAX: usize = 10_000;
 
 /// How often something happened, and when first and last.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
-pub struct Seen {
+pub struct Occurrences {
     pub times: u64,
     pub first: Timestamp,
     pub last: Timestamp,
@@ -22,7 +22,7 @@ pub struct Seen {
     pub last_leaf: u64,
 }
 
-impl Seen {
+impl Occurrences {
     fn begin(access: &Access) -> Self {
         let at = access.record.at;
         Self { times: 0, first: at, last: at, first_leaf: access.leaf, last_leaf: access.leaf }
@@ -39,7 +39,7 @@ impl Seen {
 /// Counts equal accesses together. It has at most 10,000 rows.
 #[derive(Debug)]
 pub struct Tally<K> {
-    rows: BTreeMap<K, Seen>,
+    rows: BTreeMap<K, Occurrences>,
     left_out: u64,
 }
 
@@ -61,11 +61,11 @@ impl<K: Ord> Tally<K> {
             self.left_out += 1;
             return;
         }
-        self.rows.entry(key).or_insert_with(|| Seen::begin(access)).add(access, times);
+        self.rows.entry(key).or_insert_with(|| Occurrences::begin(access)).add(access, times);
     }
 
     /// The rows, each with its counts.
-    pub fn rows(&self) -> impl Iterator<Item = (&K, &Seen)> {
+    pub fn rows(&self) -> impl Iterator<Item = (&K, &Occurrences)> {
         self.rows.iter()
     }
 

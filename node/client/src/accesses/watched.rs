@@ -12,12 +12,12 @@ use crate::refusal::CallError;
 
 /// Something of which an auditor asks who saw it.
 #[derive(Debug, Clone)]
-pub struct Watched {
+pub struct WatchedResource {
     /// Its id, and then those of its ballots, or for an entry those of its whole case. Search the log for each.
     pub ids: Vec<String>,
 }
 
-impl Watched {
+impl WatchedResource {
     /// Something without ballots.
     pub fn alone(id: &str) -> Self {
         Self { ids: vec![id.to_owned()] }

@@ -14,7 +14,7 @@ use crate::signing::{self, NoRandomBytes, SigningKeyFile};
 use crate::wire::parse;
 
 #[derive(Debug, Clone, Serialize)]
-pub struct Acknowledged {
+pub struct AcknowledgeResult {
     /// Also those that were acknowledged before.
     pub acknowledged: Vec<AcknowledgedBallot>,
     pub left_out: Vec<LeftOut>,
@@ -38,7 +38,7 @@ pub enum AcknowledgeError {
 }
 
 /// Ballots are named by their ids or the first digits.
-impl Acknowledged {
+impl AcknowledgeResult {
     /// Acknowledges ballots, immediately. If the member requires personal signatures, the node refuses with
     /// `Reason::SignatureMissing`: then use [`Self::send_signed`].
     pub async fn send(node: &Node, ballots: &[impl ToString + Sync], class: BallotClass) -> Result<Self, CallError> {

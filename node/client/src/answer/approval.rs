@@ -21,7 +21,7 @@ use jiff::tz::TimeZone;
 use serde::{Serialize, Serializer};
 use serde_json::Value;
 
-pub use self::counts::ApprovalSet;
+pub use self::counts::ApprovalBatch;
 use crate::answer::consequences::Consequences;
 use crate::answer::omitted_record::OmittedRecord;
 use crate::answer::review_reasons::ReviewReasons;
@@ -30,7 +30,7 @@ use crate::connection::Node;
 use crate::day::end_of;
 use crate::refusal::CallError;
 use crate::signing::{self, InvalidToSign, ToSign};
-use crate::tabled::Tabled;
+use crate::tabled::TabledCommand;
 use crate::wire::{embedded, instant, or_empty, parse, parse_all, parse_optional, states};
 
 states! {
@@ -101,7 +101,7 @@ pub struct Approval {
     pub signed_by: Vec<String>,
     /// Only for a set. Its texts and commands are those of its items.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub set: Option<ApprovalSet>,
+    pub set: Option<ApprovalBatch>,
     /// The content of `summary` in separate fields. `None` if this client cannot read all of them.
     #[serde(skip)]
     pub act: Option<Act>,
@@ -254,7 +254,7 @@ impl Approval {
     /// Whether a command withdraws the ballot on this proposal. The node chooses the ballot, so its tabling command is checked.
     pub fn withdraws(&self, node: &Node, command: &Command, proposal: RecordId) -> bool {
         let Command::Withdraw(withdraw) = command else { return false };
-        Tabled::read(node, withdraw.ballot, self.tabled.as_ref()).is_ok_and(|it| it.proposal() == Some(proposal))
+        TabledCommand::read(node, withdraw.ballot, self.tabled.as_ref()).is_ok_and(|it| it.proposal() == Some(proposal))
     }
 }
 

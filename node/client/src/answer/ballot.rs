@@ -20,7 +20,7 @@ use crate::answer::consequences::{Consequences, serialize_answers};
 use crate::coded::Coded;
 use crate::connection::Node;
 use crate::refusal::CallError;
-use crate::tabled::{InvalidTabled, Tabled};
+use crate::tabled::{InvalidTabled, TabledCommand};
 use crate::wire::{embedded, instant, or_empty, parse, parse_all, parse_optional, states};
 
 /// All times are in list time.
@@ -288,8 +288,8 @@ impl Ballot {
     ///
     /// # Errors
     /// They are missing, or they or the ballot's description do not match the id.
-    pub fn tabled(&self, node: &Node) -> Result<Tabled, WrongBallot> {
-        let tabled = Tabled::read(node, self.id, self.tabled.as_ref())?;
+    pub fn tabled(&self, node: &Node) -> Result<TabledCommand, WrongBallot> {
+        let tabled = TabledCommand::read(node, self.id, self.tabled.as_ref())?;
         let is_described = self.motion == tabled.motion().to_string()
             && self.proposer == tabled.member()
             && self.motion_json == embedded(&canonical::to_vec(tabled.motion()));

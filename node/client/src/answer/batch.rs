@@ -15,7 +15,7 @@ use crate::refusal::CallError;
 use crate::wire::{choice_to_proto, text_or_empty};
 
 #[derive(Debug, Clone, Serialize)]
-pub struct RequestedSet {
+pub struct RequestedBatch {
     /// `None` if everything was left out.
     #[serde(flatten)]
     pub approval: Option<Approval>,
@@ -42,7 +42,7 @@ pub struct LeftOut {
     pub message: String,
 }
 
-impl RequestedSet {
+impl RequestedBatch {
     /// Requests approval to table proposals, each in the version that is named or else in its current one. A proposal that was
     /// drafted to amend an entry is tabled as that amendment.
     pub async fn table(
@@ -150,7 +150,7 @@ mod tests {
         let reason = Some(v1::Code { code: "NEWER".into(), ..Default::default() });
         let left_out = vec![v1::LeftOut { id: "3f9a".into(), reason, message: "why".into(), ..Default::default() }];
         let read =
-            |approval| json!(RequestedSet::read(v1::RequestedSet { approval, left_out: left_out.clone() }).unwrap());
+            |approval| json!(RequestedBatch::read(v1::RequestedSet { approval, left_out: left_out.clone() }).unwrap());
         let expected = json!([{ "id": "3f9a", "name": "", "reason": "NEWER", "message": "why" }]);
         assert_eq!(read(None), json!({ "left_out": expected }));
         let requested = read(Some(v1::Approval {

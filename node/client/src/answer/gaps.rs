@@ -112,7 +112,7 @@ pub struct Gap {
     pub records: Vec<SourceRecord>,
     /// The members whose lists or measures it is about.
     pub members: Vec<MemberId>,
-    pub drafted: Option<Drafted>,
+    pub drafted: Option<GapDraftId>,
     pub remedy: Option<Remedy>,
     /// The day on which a list removed or moved the subject, or the later one on which a measure can end.
     pub since: Option<PartialDate>,
@@ -123,8 +123,8 @@ pub struct Gap {
 impl Gap {
     pub(crate) fn read(gap: v1::Gap) -> Result<Self, CallError> {
         let drafted = match gap.drafted.parse() {
-            Ok(proposal) => Some(Drafted::Proposal(proposal)),
-            Err(_) => wire::parse_optional("drafted", &gap.drafted)?.map(Drafted::Approval),
+            Ok(proposal) => Some(GapDraftId::Proposal(proposal)),
+            Err(_) => wire::parse_optional("drafted", &gap.drafted)?.map(GapDraftId::Approval),
         };
         Ok(Self {
             id: wire::parse("id", &gap.id)?,
@@ -145,8 +145,8 @@ impl Gap {
     /// The id of the proposal or approval that would close it. Empty if there is none.
     pub fn drafted_id(&self) -> String {
         match &self.drafted {
-            Some(Drafted::Proposal(id)) => id.to_string(),
-            Some(Drafted::Approval(id)) => id.to_string(),
+            Some(GapDraftId::Proposal(id)) => id.to_string(),
+            Some(GapDraftId::Approval(id)) => id.to_string(),
             None => String::new(),
         }
     }
@@ -154,7 +154,7 @@ impl Gap {
 
 /// The id of a draft that would close a gap and is not decided yet.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Drafted {
+pub enum GapDraftId {
     Proposal(RecordId),
     Approval(ApprovalId),
 }
@@ -337,8 +337,8 @@ mod tests {
     fn the_id_of_a_draft_shows_whether_it_is_an_approval() {
         for (id, drafted) in [
             ("", None),
-            ("A-7K3M9QXT", Some(Drafted::Approval("A-7K3M9QXT".parse().unwrap()))),
-            ("AU-P-8K3M9QXT2V4N6R7W", Some(Drafted::Proposal("AU-P-8K3M9QXT2V4N6R7W".parse().unwrap()))),
+            ("A-7K3M9QXT", Some(GapDraftId::Approval("A-7K3M9QXT".parse().unwrap()))),
+            ("AU-P-8K3M9QXT2V4N6R7W", Some(GapDraftId::Proposal("AU-P-8K3M9QXT2V4N6R7W".parse().unwrap()))),
         ] {
             let gap = Gap::read(v1::Gap { drafted: id.to_owned(), ..gap() }).unwrap();
             assert_eq!(gap.drafted, drafted);

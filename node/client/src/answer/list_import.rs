@@ -48,7 +48,7 @@ pub struct ListImport {
 
 /// The result of an import.
 #[derive(Debug, Clone)]
-pub struct Imported {
+pub struct ImportResult {
     pub snapshot: Snapshot,
     /// The list is the same as that snapshot, so nothing was written.
     pub unchanged: bool,
@@ -95,7 +95,7 @@ impl ListImport {
         published: Option<PartialDate>,
         sources: Vec<(String, u64)>,
         unread: Option<Unread>,
-    ) -> Result<Imported, CallError> {
+    ) -> Result<ImportResult, CallError> {
         let Self { sender, call, mut message, count, .. } = self;
         message.sent = count;
         message.published = published.map(|published| published.to_string()).unwrap_or_default();
@@ -106,6 +106,6 @@ impl ListImport {
         drop(sender);
         let answer = call.await.map_err(|error| Status::cancelled(error.to_string()))??.into_inner();
         let snapshot = answer.snapshot.ok_or(CallError::InvalidAnswer { field: "snapshot" })?;
-        Ok(Imported { snapshot: Snapshot::read(snapshot)?, unchanged: answer.unchanged })
+        Ok(ImportResult { snapshot: Snapshot::read(snapshot)?, unchanged: answer.unchanged })
     }
 }

@@ -26,7 +26,7 @@ impl StoreKeyRotation {
 
 /// Old leaves of the access log that were just moved to one archive file.
 #[derive(Debug, Clone)]
-pub struct Archived {
+pub struct ArchiveResult {
     /// `None` if there was nothing to move.
     pub segment: Option<ArchivedSegment>,
     /// How many more leaves can be moved.
@@ -35,7 +35,7 @@ pub struct Archived {
     pub unreviewed: u64,
 }
 
-impl Archived {
+impl ArchiveResult {
     /// Moves the next leaves from before a time.
     pub async fn next(node: &Node, before: Timestamp) -> Result<Self, CallError> {
         let request = v1::ArchiveLogRequest { before: Some(wire::to_wire(before)), request_id: node.request_id() };

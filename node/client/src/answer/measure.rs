@@ -7,7 +7,7 @@ use comity_core::values::edtf::PartialDate;
 use comity_proto::v1;
 
 use super::approval::Approval;
-use super::batch::RequestedSet;
+use super::batch::RequestedBatch;
 use crate::connection::Node;
 use crate::refusal::CallError;
 use crate::wire::{parse, parse_all, parse_optional, text_or_empty};
@@ -20,14 +20,14 @@ pub async fn attach(node: &Node, entry: &EntryId, measure: &list::Measure) -> Re
 }
 
 /// Requests one approval for attaching these measures, each to its entry.
-pub async fn attach_all(node: &Node, measures: &BTreeMap<EntryId, list::Measure>) -> Result<RequestedSet, CallError> {
+pub async fn attach_all(node: &Node, measures: &BTreeMap<EntryId, list::Measure>) -> Result<RequestedBatch, CallError> {
     let item = |(entry, measure): (&EntryId, &list::Measure)| v1::MeasureToAttach {
         entry: entry.to_string(),
         measure: Some(to_wire(measure)),
     };
     let request =
         v1::AttachMeasuresRequest { measures: measures.iter().map(item).collect(), request_id: node.request_id() };
-    RequestedSet::read(node.sets().attach_measures(request).await?.into_inner())
+    RequestedBatch::read(node.sets().attach_measures(request).await?.into_inner())
 }
 
 /// Requests approval for ending a measure of this member.
@@ -42,7 +42,7 @@ pub async fn end(node: &Node, entry: &EntryId, id: &MeasureId, ended: PartialDat
 }
 
 /// Requests one approval for ending these measures.
-pub async fn end_all(node: &Node, measures: &[(EntryId, MeasureId, PartialDate)]) -> Result<RequestedSet, CallError> {
+pub async fn end_all(node: &Node, measures: &[(EntryId, MeasureId, PartialDate)]) -> Result<RequestedBatch, CallError> {
     let item = |(entry, id, ended): &(EntryId, MeasureId, PartialDate)| v1::MeasureToEnd {
         entry: entry.to_string(),
         measure: id.to_string(),
@@ -53,7 +53,7 @@ pub async fn end_all(node: &Node, measures: &[(EntryId, MeasureId, PartialDate)]
         ended: crate::wire::text_or_empty(measures.first().map(|(.., ended)| ended)),
         request_id: node.request_id(),
     };
-    RequestedSet::read(node.sets().end_measures(request).await?.into_inner())
+    RequestedBatch::read(node.sets().end_measures(request).await?.into_inner())
 }
 
 pub(super) fn read(wire: v1::Measure) -> Result<ShownMeasure, CallError> {

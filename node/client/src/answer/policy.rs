@@ -55,7 +55,7 @@ pub struct Policy {
 
 /// What was unconfirmed after a restore.
 #[derive(Debug, Clone, Serialize)]
-pub struct Confirmed {
+pub struct RestoreConfirmation {
     /// The table of people.
     pub people: bool,
     pub partners: Vec<MemberId>,
@@ -66,11 +66,11 @@ pub struct Confirmed {
 
 impl Policy {
     /// Confirms what a restore has brought back.
-    pub async fn confirm_restored(node: &Node) -> Result<Confirmed, CallError> {
+    pub async fn confirm_restored(node: &Node) -> Result<RestoreConfirmation, CallError> {
         let request = v1::ConfirmPoliciesRequest { request_id: node.request_id() };
         let confirmed = node.policies().confirm_policies(request).await?.into_inner();
         let partners = parse_all("partners", &confirmed.partners)?;
-        Ok(Confirmed { people: confirmed.people, partners, imports: confirmed.imports })
+        Ok(RestoreConfirmation { people: confirmed.people, partners, imports: confirmed.imports })
     }
 
     /// Version 0 is the one in force.

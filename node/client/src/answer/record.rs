@@ -239,7 +239,7 @@ pub struct ViewDocument {
 
 /// A released document, parsed.
 #[derive(Debug, Clone)]
-pub enum Released {
+pub enum ReleasedDocument {
     Discover(Box<DiscoverView>),
     Read(Box<ReadView>),
     ReadSources(Box<ReadSourcesView>),
@@ -248,12 +248,12 @@ pub enum Released {
 
 impl ViewDocument {
     /// `None` if this version does not know the view, or cannot read its document.
-    pub fn read(&self) -> Option<Released> {
+    pub fn read(&self) -> Option<ReleasedDocument> {
         match self.view.as_str() {
-            "discover" => canonical::from_slice(&self.bytes).ok().map(Released::Discover),
-            "read" => canonical::from_slice(&self.bytes).ok().map(Released::Read),
-            "read_sources" => canonical::from_slice(&self.bytes).ok().map(Released::ReadSources),
-            "links" => canonical::from_slice(&self.bytes).ok().map(Released::Links),
+            "discover" => canonical::from_slice(&self.bytes).ok().map(ReleasedDocument::Discover),
+            "read" => canonical::from_slice(&self.bytes).ok().map(ReleasedDocument::Read),
+            "read_sources" => canonical::from_slice(&self.bytes).ok().map(ReleasedDocument::ReadSources),
+            "links" => canonical::from_slice(&self.bytes).ok().map(ReleasedDocument::Links),
             _ => None,
         }
     }

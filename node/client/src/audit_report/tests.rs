@@ -39,7 +39,7 @@ fn signed(touched: Vec<AccessedResource>) -> Option<AccessRecord> {
 }
 
 /// `None` stands for an archived leaf.
-fn counted(since: Option<i64>, until: i64, log: &[Option<AccessRecord>]) -> Counting {
+fn counted(since: Option<i64>, until: i64, log: &[Option<AccessRecord>]) -> FigureCounter {
     let options = ReportOptions {
         since: None,
         until: None,
@@ -49,7 +49,7 @@ fn counted(since: Option<i64>, until: i64, log: &[Option<AccessRecord>]) -> Coun
         archives: Vec::new(),
     };
     let period = Selection::after(Some(&previous()), since.map(day), day(until));
-    let mut counting = Counting::new(Selection { size: log.len() as u64, ..period }, &options, Some(previous()));
+    let mut counting = FigureCounter::new(Selection { size: log.len() as u64, ..period }, &options, Some(previous()));
     for (number, record) in (0..).zip(log) {
         counting.take(number, record.as_ref().map(|record| AccessLeaf::new(record, [Hex32([0; 32]); 2])).as_ref());
     }
@@ -89,7 +89,7 @@ fn an_archived_sign_off_hides_no_leaf_that_can_be_read() {
         older: Vec::new(),
         archives: Vec::new(),
     };
-    assert!(matches!(Counting::new(counting.selection, &options, Some(forged)).fault, Some(LogFault::SignOff)));
+    assert!(matches!(FigureCounter::new(counting.selection, &options, Some(forged)).fault, Some(LogFault::SignOff)));
 }
 
 #[test]

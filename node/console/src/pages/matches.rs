@@ -3,7 +3,7 @@
 mod pair;
 mod words;
 
-use comity_client::Undecided;
+use comity_client::UndecidedPairs;
 use comity_client::answer::MatchDecision;
 use comity_core::Role;
 use comity_core::messages::rpc::Rpc;
@@ -36,7 +36,7 @@ pub(super) const PAGES: &[Page] = &[
 
 async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
-    let (undecided, decisions) = (Undecided::get(visit.node()).await?, MatchDecision::all(visit.node()).await?);
+    let (undecided, decisions) = (UndecidedPairs::get(visit.node()).await?, MatchDecision::all(visit.node()).await?);
     let to = |a, b| if visit.person.role == Role::Operator { pair_address(a, b) } else { String::new() };
     let pairs = undecided.all().map(|pair| {
         vec![
@@ -53,6 +53,6 @@ async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
     let columns = [words.first, words.second, words.decision, words.when];
     let decisions = visit.named_listing("decisions", Table::new(language, words.decisions, &columns, rows.collect()));
     let page = ListingsPage::new(visit, words.intro, vec![visit.listing(pairs), decisions]);
-    let more = (undecided.all().len() >= Undecided::MAX.into()).then_some(words.more);
+    let more = (undecided.all().len() >= UndecidedPairs::MAX.into()).then_some(words.more);
     Ok(PageContent::new(Sections::of(language).matches, HighestMarking::default(), &page)?.cautions(more))
 }

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use comity_client::{Calling, Context, Freshness, Node};
+use comity_client::{CallSettings, Context, Freshness, Node};
 use comity_core::{MemberId, Role};
 use comity_system::known_lists::known_at_desk;
 use tokio::sync::Mutex;
@@ -13,7 +13,8 @@ use tokio::sync::Mutex;
 use crate::messages::problem::Problem;
 
 /// People do not wait longer for a call, except for imports and sets.
-pub const CALLING: Calling = Calling { timeout: Duration::from_secs(30), stale_ok: false, long_calls_ok: true };
+pub const CALLING: CallSettings =
+    CallSettings { timeout: Duration::from_secs(30), stale_ok: false, long_calls_ok: true };
 
 /// A person, and how to reach their node.
 #[derive(Debug, Clone)]

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::time::Duration;
 
 use comity_client::accesses::{Access, AccessFilter, AccessWatch, Touch, WatchRange};
-use comity_client::{Calling, Context, Freshness, Node};
+use comity_client::{CallSettings, Context, Freshness, Node};
 use comity_core::Role;
 use comity_identity::Authority;
 use comity_proto::v1;
@@ -80,7 +80,7 @@ impl Ministries {
                 ..Context::default()
             };
             // No step changes the list, so no answer needs to wait for a leader.
-            let calling = Calling { timeout: PATIENCE, stale_ok: true, long_calls_ok: true };
+            let calling = CallSettings { timeout: PATIENCE, stale_ok: true, long_calls_ok: true };
             let node = Node::connect(&context, calling, Freshness::default()).await.unwrap();
             self.nodes.insert(Person { member, name, role }, node);
         }

@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use comity_client::answer::{Approval, ApprovalSet, ApprovalState, BatchItem, ItemState};
+use comity_client::answer::{Approval, ApprovalBatch, ApprovalState, BatchItem, ItemState};
 use comity_client::{BatchToSign, CallError, Node};
 use comity_core::counted;
 use comity_core::messages::reason::Reason;
@@ -138,7 +138,7 @@ async fn report(session: &mut Session<'_>, node: &Node, approval: &Approval) -> 
 }
 
 /// `None` if everything was done that was not struck.
-fn failure(state: ApprovalState, set: &ApprovalSet, outcome: &str) -> Option<(Exit, String)> {
+fn failure(state: ApprovalState, set: &ApprovalBatch, outcome: &str) -> Option<(Exit, String)> {
     match state {
         ApprovalState::Done if set.not_done == 0 => None,
         ApprovalState::Pending => {
@@ -159,7 +159,7 @@ mod tests {
     #[test]
     fn only_a_set_that_was_done_except_for_struck_items_succeeds() {
         let exit = |state, done, not_done| {
-            let set = ApprovalSet { items: 4, done, not_done, struck: 1, ..ApprovalSet::default() };
+            let set = ApprovalBatch { items: 4, done, not_done, struck: 1, ..ApprovalBatch::default() };
             failure(state, &set, "").map(|(exit, _)| exit)
         };
         assert_eq!(exit(ApprovalState::Done, 3, 0), None);

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use comity_client::answer::{Approval, BatchItem, RequestedSet};
+use comity_client::answer::{Approval, BatchItem, RequestedBatch};
 use comity_client::signing::{self, ItemSignature, ToSign};
 use comity_client::{BatchToSign, Node};
 use comity_core::counted;
@@ -23,7 +23,7 @@ use crate::connection::session::Session;
 pub(crate) async fn deferred_set(
     session: &mut Session<'_>,
     node: &Node,
-    requested: RequestedSet,
+    requested: RequestedBatch,
     is_asked: impl Fn(&Command) -> bool,
 ) -> Result<(), Failure> {
     Box::pin(deferred_set_with_texts(session, node, requested, |it| is_asked(&it.command))).await
@@ -33,7 +33,7 @@ pub(crate) async fn deferred_set(
 pub(crate) async fn deferred_set_with_texts(
     session: &mut Session<'_>,
     node: &Node,
-    mut requested: RequestedSet,
+    mut requested: RequestedBatch,
     is_asked: impl Fn(&ToSign) -> bool,
 ) -> Result<(), Failure> {
     let is_table = session.output.format() == Format::Table;

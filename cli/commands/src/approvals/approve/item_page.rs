@@ -2,7 +2,7 @@
 
 use comity_client::answer::{BatchItem, ItemState};
 use comity_client::signing::ToSign;
-use comity_client::{Coded, Tabled, TabledText};
+use comity_client::{Coded, TabledCommand, TabledText};
 use comity_core::approvals::action::CommandAction;
 use comity_core::approvals::approval::Details;
 use comity_core::approvals::outcome::Outcome;
@@ -27,7 +27,7 @@ pub(super) fn show(page: &mut Page, item: &BatchItem, of: usize, to_sign: Option
     page.field("if approved", consequences::in_words(&item.consequences));
     page.field("to be signed", to_sign.map(ToSign::in_words).unwrap_or_default());
     // What is signed is shown from the command's own text, which was checked against its digest.
-    let signed = to_sign.and_then(|it| it.tabled.as_ref()).map(Tabled::text);
+    let signed = to_sign.and_then(|it| it.tabled.as_ref()).map(TabledCommand::text);
     match (&item.details, &item.details_json) {
         (Some(details), _) => show_details(page, details, signed, item.is_open()),
         (None, Some(unknown)) => change::show_unknown(page, unknown),

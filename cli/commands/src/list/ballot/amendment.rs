@@ -1,7 +1,7 @@
 //! Shows what an open amendment would change in its entry.
 
 use comity_client::answer::Entry;
-use comity_client::{Node, Tabled, TabledText};
+use comity_client::{Node, TabledCommand, TabledText};
 use comity_core::list::Motion;
 use comity_core::list::consolidated_text::Amendment;
 use comity_core::records::proposal::PublicPart;
@@ -14,7 +14,7 @@ use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 
 /// It shows nothing for any other motion, and if a text is missing.
-pub(super) async fn show(session: &mut Session<'_>, node: &Node, tabled: &Tabled) -> Result<(), Failure> {
+pub(super) async fn show(session: &mut Session<'_>, node: &Node, tabled: &TabledCommand) -> Result<(), Failure> {
     if session.output.format() != Format::Table {
         return Ok(());
     }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use comity_client::answer::{AcknowledgeError, Acknowledged, Ballot, OpenBallots, RequestedSet};
+use comity_client::answer::{AcknowledgeError, AcknowledgeResult, Ballot, OpenBallots, RequestedBatch};
 use comity_client::{BallotAction, signing};
 use comity_core::counted;
 use comity_core::list::tabled_together::BallotClass;
@@ -57,7 +57,8 @@ pub(super) async fn vote(
         )?;
     }
     session.output.working("checking each ballot");
-    let requested = RequestedSet::vote(&node, (&ids, chosen.class), chosen.is_filter(), choice, &reason, correct).await;
+    let requested =
+        RequestedBatch::vote(&node, (&ids, chosen.class), chosen.is_filter(), choice, &reason, correct).await;
     let requested = requested.map_err(|error| set_refused("votes", error))?;
     let asked: BTreeSet<BallotId> = ballots.iter().map(|ballot| ballot.id).collect();
     let action = BallotAction::Vote { choice, reason, correct };
@@ -93,7 +94,7 @@ pub(super) async fn object(
         session.confirm(&what, "object", yes)?;
     }
     let requested =
-        RequestedSet::object(&node, &ids, &reason).await.map_err(|error| set_refused("objections", error))?;
+        RequestedBatch::object(&node, &ids, &reason).await.map_err(|error| set_refused("objections", error))?;
     let action = BallotAction::Object { reason };
     let is_asked = |command: &Command| asked.iter().any(|ballot| action.matches(command, ballot.id));
     approve::deferred_set(session, &node, requested, is_asked).await
@@ -111,7 +112,7 @@ pub(super) async fn withdraw(session: &mut Session<'_>, chosen: BallotSelection,
     let what = format!("of {}, the {what}, which cannot be undone", counted(ids.len(), "ballot"));
     session.confirm(&what, "withdraw", yes)?;
     let requested =
-        RequestedSet::withdraw(&node, &ids, class).await.map_err(|error| set_refused("withdrawals", error))?;
+        RequestedBatch::withdraw(&node, &ids, class).await.map_err(|error| set_refused("withdrawals", error))?;
     let asked: BTreeSet<BallotId> = ids.iter().filter_map(|id| open.find(id)).map(|ballot| ballot.id).collect();
     let is_asked = |command: &Command| matches!(command, Command::Withdraw(it) if asked.contains(&it.ballot));
     approve::deferred_set(session, &node, requested, is_asked).await
@@ -132,7 +133,7 @@ pub(super) async fn acknowledge(session: &mut Session<'_>, chosen: &BallotSelect
         ));
     }
     session.output.working("acknowledging");
-    let answer = match (Acknowledged::send(&node, &ids, chosen.class).await, node.signing_key()) {
+    let answer = match (AcknowledgeResult::send(&node, &ids, chosen.class).await, node.signing_key()) {
         // Only the node knows whether the member requires personal signatures.
         (Err(error), Some(path)) if error.reason() == Some(Reason::SignatureMissing) => {
             let key = signing::load(path).explained()?;
@@ -152,7 +153,7 @@ pub(super) async fn acknowledge(session: &mut Session<'_>, chosen: &BallotSelect
                 session.output.note(&format!("signing with key {id}: each acknowledgement, checked against its text"));
             }
             session.output.working("acknowledging");
-            Acknowledged::send_signed(&node, &ids, chosen.class, &key).await.map_err(|error| match error {
+            AcknowledgeResult::send_signed(&node, &ids, chosen.class, &key).await.map_err(|error| match error {
                 AcknowledgeError::Call(error) => refused(error),
                 AcknowledgeError::Wrong(error) => error.explain(),
                 AcknowledgeError::Random(error) => error.explain(),
@@ -175,7 +176,7 @@ fn row(name: &str, id: &str, open: &OpenBallots) -> Vec<String> {
     [name_in_cell(name), wire::digits(id)].into_iter().chain(about).collect()
 }
 
-fn acknowledged_page(style: &Style, answer: &Acknowledged, open: &OpenBallots) -> String {
+fn acknowledged_page(style: &Style, answer: &AcknowledgeResult, open: &OpenBallots) -> String {
     let rows = answer.acknowledged.iter().map(|item| row(&item.name, &item.id.to_string(), open));
     let (done, left_out) = (answer.acknowledged.len(), answer.left_out.len());
     let parts = [

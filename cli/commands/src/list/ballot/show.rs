@@ -1,6 +1,6 @@
 //! A ballot on one page: its state, who is absent, and what happens next.
 
-use comity_client::Tabled;
+use comity_client::TabledCommand;
 use comity_client::answer::{Ballot, BallotKind, Silence};
 use comity_client::wire::text_or_empty;
 use comity_core::counted;
@@ -12,7 +12,7 @@ use super::{next, outcome};
 use crate::input::when;
 use crate::list::{consequences, tabled_page};
 
-pub(super) fn page(style: &Style, ballot: &Ballot, tabled: &Tabled) -> String {
+pub(super) fn page(style: &Style, ballot: &Ballot, tabled: &TabledCommand) -> String {
     let mut page = Page::new(style);
     page.heading(&format!("Ballot {}", ballot.id));
     page.field("next", next::in_words(ballot));

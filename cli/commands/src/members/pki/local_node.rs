@@ -4,7 +4,7 @@ use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use comity_client::{Calling, Context, Freshness, Node};
+use comity_client::{CallSettings, Context, Freshness, Node};
 use comity_core::{MemberId, Role};
 use comity_identity::key_file::{ExistingFile, KeyFileError};
 use comity_identity::revocation::{RevocationList, folder};
@@ -106,7 +106,7 @@ impl LocalNode {
         let (genesis, member) = (self.genesis(), Some(folder.path().join(MEMBER_FILE)).filter(|it| it.exists()));
         let context =
             Context { endpoint, certificate: PathBuf::new(), key: PathBuf::new(), genesis, member, signing_key: None };
-        let calling = Calling { timeout: session.timeout(), stale_ok: false, long_calls_ok: false };
+        let calling = CallSettings { timeout: session.timeout(), stale_ok: false, long_calls_ok: false };
         Node::connect_as(Some(credentials), &context, calling, Freshness::default()).await.explained()
     }
 

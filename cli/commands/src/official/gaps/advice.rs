@@ -1,7 +1,7 @@
 //! The commands that close a gap.
 
 use comity_client::GapStep;
-use comity_client::answer::{Drafted, Gap};
+use comity_client::answer::{Gap, GapDraftId};
 use comity_client::wire::text_or_empty;
 use comity_core::MemberId;
 use comity_core::official::gaps::{GapKind, Remedy};
@@ -40,7 +40,7 @@ pub(super) fn next(gap: &Gap, step: GapStep) -> String {
     let merge = gap.other_entry().map(|other| format!("comity list merge {entry} --into {other} --statement TEXT"));
     match (step, gap.kind) {
         (GapStep::Finish, _) => {
-            let noun = if matches!(gap.drafted, Some(Drafted::Approval(_))) { "approve" } else { "proposal" };
+            let noun = if matches!(gap.drafted, Some(GapDraftId::Approval(_))) { "approve" } else { "proposal" };
             format!("comity {noun} show {}", gap.drafted_id())
         }
         (GapStep::DecideMatch, _) => "comity match review".to_owned(),

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use comity_client::answer::{ImportOptions, Imported, ListImport, Snapshot};
+use comity_client::answer::{ImportOptions, ImportResult, ListImport, Snapshot};
 use comity_core::MemberId;
 use comity_core::counted;
 use comity_core::official::designation::Designation;
@@ -108,7 +108,7 @@ pub(super) async fn store_quietly(
     format: Format,
     options: ListOptions,
     session: &mut Session<'_>,
-) -> Result<Imported, Failure> {
+) -> Result<ImportResult, Failure> {
     let (what, hints) = options.settings(format)?;
     let reading = ListReader::begin(session, hints, format, what.list.clone(), options.files);
     let (tally, _, imported) = store(session, reading, &what).await?;
@@ -211,7 +211,7 @@ async fn store(
     session: &Session<'_>,
     mut reading: ListReader,
     what: &ImportSettings,
-) -> Result<(Tally, u64, Imported), Failure> {
+) -> Result<(Tally, u64, ImportResult), Failure> {
     let node = session.node_for_long().await?;
     let options = ImportOptions {
         list: what.list.clone(),
@@ -248,7 +248,7 @@ fn report(
     what: &ImportSettings,
     tally: Tally,
     kept: u64,
-    answer: Option<Imported>,
+    answer: Option<ImportResult>,
 ) -> Result<(), Failure> {
     let (snapshot, unchanged) = answer.map(|answer| (Some(answer.snapshot), answer.unchanged)).unwrap_or_default();
     let view =

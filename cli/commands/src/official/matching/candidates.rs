@@ -2,7 +2,7 @@
 
 use clap::Args;
 use comity_client::answer::{Candidate, MatchDecision, NewMatchDecision};
-use comity_client::{CallError, Node, Undecided};
+use comity_client::{CallError, Node, UndecidedPairs};
 use comity_offline::failure::Failure;
 
 use crate::connection::refusal::CallContext;
@@ -23,8 +23,10 @@ pub(super) async fn candidates(node: &Node, options: &CandidateOptions) -> Resul
     Candidate::list(node, options.limit, options.all).await.map_err(|error| asked.refused(error))
 }
 
-pub(crate) async fn undecided(node: &Node) -> Result<Undecided, Failure> {
-    Undecided::get(node).await.map_err(|error| CallContext::about("candidates", "comity import lists").refused(error))
+pub(crate) async fn undecided(node: &Node) -> Result<UndecidedPairs, Failure> {
+    UndecidedPairs::get(node)
+        .await
+        .map_err(|error| CallContext::about("candidates", "comity import lists").refused(error))
 }
 
 /// Why a decision was not stored.

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use clap::Args;
-use comity_client::answer::{Draft, Filtered};
+use comity_client::answer::{Draft, FilteredDrafts};
 use comity_client::{CallError, Node};
 use comity_core::RecordId;
 use comity_core::list::EntryId;
@@ -83,7 +83,8 @@ impl Selection {
         let own = node.caller().to_string();
         let is_at_stake = |draft: &Draft| !is_dry_run && (whose == Whose::Anybodys || draft.author == own);
         if is_filter {
-            filtered_drafts::leave_out(node, Filtered::drafts(&drafts), &mut drafts, is_at_stake, session).await?;
+            filtered_drafts::leave_out(node, FilteredDrafts::drafts(&drafts), &mut drafts, is_at_stake, session)
+                .await?;
         }
         if is_filter && whose == Whose::Own {
             let all = drafts.len();
@@ -92,7 +93,8 @@ impl Selection {
                 let others = comity_core::counted(all - drafts.len(), "draft");
                 session.output.note(&format!("left out: {others} of other people. To include one, name it by its id"));
                 // The others may have made a high marking the usual one.
-                filtered_drafts::leave_out(node, Filtered::drafts(&drafts), &mut drafts, is_at_stake, session).await?;
+                filtered_drafts::leave_out(node, FilteredDrafts::drafts(&drafts), &mut drafts, is_at_stake, session)
+                    .await?;
             }
         }
         if drafts.is_empty() {

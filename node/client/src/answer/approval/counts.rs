@@ -4,7 +4,7 @@ use comity_proto::v1;
 use serde::Serialize;
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
-pub struct ApprovalSet {
+pub struct ApprovalBatch {
     pub items: usize,
     /// How many items need attention. Only while the set waits, and not in lists.
     pub attention: usize,
@@ -16,7 +16,7 @@ pub struct ApprovalSet {
     pub resources: Vec<String>,
 }
 
-impl From<v1::ApprovalSet> for ApprovalSet {
+impl From<v1::ApprovalSet> for ApprovalBatch {
     fn from(set: v1::ApprovalSet) -> Self {
         Self {
             items: set.items as usize,

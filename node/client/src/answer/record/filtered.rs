@@ -27,12 +27,12 @@ pub enum NeedsItsId {
 /// All drafts that fit a filter. Those that were left out before do not count, or they could make their marking the
 /// usual one.
 #[derive(Debug, Clone)]
-pub struct Filtered {
+pub struct FilteredDrafts {
     usual: UsualMarking,
     is_tabling: bool,
 }
 
-impl Filtered {
+impl FilteredDrafts {
     pub fn drafts(drafts: &[Draft]) -> Self {
         let markings = drafts.iter().filter(|it| !it.was_left_out).map(|draft| &draft.proposal.marking);
         Self { usual: UsualMarking::of(markings), is_tabling: false }
@@ -95,7 +95,7 @@ mod tests {
             (r#""tier":"official","compartments":["TIGER"]"#, false),
         ] {
             let marking: Marking = serde_json::from_str(&format!("{{{fields}}}")).unwrap();
-            let editing = Filtered { usual: UsualMarking::of([&marking]), is_tabling: false };
+            let editing = FilteredDrafts { usual: UsualMarking::of([&marking]), is_tabling: false };
             assert_eq!(editing.check(Some(&marking), false, None), None, "{fields}");
             let expected = (!is_routine).then_some(NeedsItsId::TooSensitive);
             assert_eq!(editing.for_tabling().check(Some(&marking), false, None), expected, "{fields}");

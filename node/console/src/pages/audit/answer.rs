@@ -3,7 +3,7 @@
 use std::collections::HashSet;
 
 use askama::Template;
-use comity_client::accesses::{Access, Seen, Tally, Touch, Unsearched, each, each_leaf};
+use comity_client::accesses::{Access, Occurrences, Tally, Touch, UnsearchedParts, each, each_leaf};
 use comity_client::answer::Titles;
 use comity_core::RecordId;
 
@@ -143,14 +143,14 @@ fn saved(
     kind: Kind,
     question: &Question,
     mut table: Table,
-    unsearched: Unsearched,
+    unsearched: UnsearchedParts,
 ) -> Option<PageContent> {
     let (words, (first, last)) = (Words::of(visit.language), question.period.days());
     let cells = [about(visit, question), first.map(|day| day.to_string()).unwrap_or_default(), last.to_string()];
     table.columns.extend([words.about, words.since, words.until]);
     table.rows.iter_mut().for_each(|row| row.extend(cells.clone().map(Cell::from)));
     // The file travels without its page, so its last row warns of a loss.
-    for note in rows::notes(visit.language, &Titles::default(), Unsearched { archived: 0, ..unsearched }) {
+    for note in rows::notes(visit.language, &Titles::default(), UnsearchedParts { archived: 0, ..unsearched }) {
         let mut row = vec![Cell::from(note)];
         row.resize_with(table.columns.len(), || Cell::from(""));
         table.rows.push(row);
@@ -177,9 +177,12 @@ fn listed<T: Clone>(visit: &RequestContext, mut table: Table, items: &[T]) -> (L
 
 /// All rows, in the order of their first access, so that later accesses do not move them. Also what was not searched,
 /// and the number of accesses that are left out.
-async fn find(visit: &RequestContext, question: &Question) -> Result<(Vec<(Touch, Seen)>, Unsearched, u64), Problem> {
+async fn find(
+    visit: &RequestContext,
+    question: &Question,
+) -> Result<(Vec<(Touch, Occurrences)>, UnsearchedParts, u64), Problem> {
     let mut tally = Tally::default();
-    let mut unsearched = Unsearched::default();
+    let mut unsearched = UnsearchedParts::default();
     for filter in question.filters() {
         // Several searches can find one entry.
         let is_its = |row: &Touch| question.watched.is_none() || filter.resource.as_ref() == Some(&row.resource);
@@ -193,13 +196,13 @@ async fn find(visit: &RequestContext, question: &Question) -> Result<(Vec<(Touch
         };
         unsearched = search.map_err(|error| unverified::not_read(visit.language, error))?;
     }
-    let mut rows: Vec<(Touch, Seen)> = tally.rows().map(|(touch, seen)| (touch.clone(), *seen)).collect();
+    let mut rows: Vec<(Touch, Occurrences)> = tally.rows().map(|(touch, seen)| (touch.clone(), *seen)).collect();
     rows.sort_by_key(|(_, seen)| seen.first_leaf);
     Ok((rows, unsearched, tally.left_out()))
 }
 
 /// The titles of the records in these rows, and whether all were asked for.
-async fn titles_of(visit: &RequestContext, rows: &[(Touch, Seen)]) -> Result<(Titles, bool), Problem> {
+async fn titles_of(visit: &RequestContext, rows: &[(Touch, Occurrences)]) -> Result<(Titles, bool), Problem> {
     let mut seen = HashSet::new();
     let mut ids: Vec<RecordId> = rows.iter().filter_map(|(touch, _)| touch.resource.parse().ok()).collect();
     ids.retain(|id| seen.insert(*id));

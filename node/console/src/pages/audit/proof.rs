@@ -1,6 +1,6 @@
 //! Says whether the shown part of the log is proved, and which states have cosigned it until when.
 
-use comity_client::accesses::{Seen, Touch};
+use comity_client::accesses::{Occurrences, Touch};
 use comity_client::log_trust::{cosigned_checkpoint, prove};
 use comity_core::audit::access::Attested;
 use jiff::Timestamp;
@@ -50,7 +50,7 @@ pub(super) async fn of_log(visit: &RequestContext) -> Result<Vec<Fact>, Problem>
 pub(super) async fn of_rows(
     visit: &RequestContext,
     question: &Question,
-    rows: Vec<&mut (Touch, Seen)>,
+    rows: Vec<&mut (Touch, Occurrences)>,
 ) -> Result<Proof, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let mut leaves: Vec<u64> = rows.iter().flat_map(|(_, seen)| [seen.first_leaf, seen.last_leaf]).collect();

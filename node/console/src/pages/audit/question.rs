@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use comity_client::accesses::{Access, AccessFilter, Part, Touch, Watched, host};
+use comity_client::accesses::{Access, AccessFilter, Part, Touch, WatchedResource, host};
 use comity_client::audit_report::{Figure, Section, Selection};
 use comity_core::audit::access::Outcome;
 use comity_core::audit::access::certificate::names_certificate;
@@ -154,7 +154,7 @@ pub(super) struct Question {
     figure: Option<(Figure, Selection)>,
     /// The one reader of a record whose details are wanted.
     reader: Option<String>,
-    pub(super) watched: Option<Watched>,
+    pub(super) watched: Option<WatchedResource>,
 }
 
 impl Question {
@@ -203,7 +203,7 @@ impl Question {
     /// Adds the ballots of the record that the question is about.
     pub(super) async fn follow_ballots(&mut self, visit: &RequestContext) -> Result<(), Problem> {
         if let Some(id) = self.filter.resource.as_ref().filter(|id| *id != PINS) {
-            let watched = Watched::get(visit.node(), id).await.map_err(|error| match error.reason() {
+            let watched = WatchedResource::get(visit.node(), id).await.map_err(|error| match error.reason() {
                 Some(Reason::RecipientHoldsNoList) => Problem::field("record", Words::of(visit.language).no_list),
                 _ => error.into(),
             })?;

@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use comity_client::accesses::{Part, Seen, Touch};
+use comity_client::accesses::{Occurrences, Part, Touch};
 use comity_core::{Role, SpiffeId};
 
 /// The calls that show the content of a record to a person.
@@ -31,7 +31,7 @@ pub(super) struct Reader {
     /// Set if this is the authority of a dossier, and not the person who wrote that.
     pub(super) authority: Option<String>,
     /// The rows in which they saw most, of their first access, and of their last one.
-    pub(super) rows: [(Touch, Seen); 3],
+    pub(super) rows: [(Touch, Occurrences); 3],
     pub(super) times: u64,
     /// Whether the last thing that a partner was sent is the withdrawal.
     pub(super) has_lost_it: bool,
@@ -42,7 +42,7 @@ pub(super) struct Reader {
 
 impl Reader {
     /// `rows` are in the order of their first access, and so are the readers.
-    pub(super) fn all(rows: &[(Touch, Seen)]) -> Vec<Self> {
+    pub(super) fn all(rows: &[(Touch, Occurrences)]) -> Vec<Self> {
         let mut by_key = BTreeMap::<String, Vec<_>>::new();
         for row in rows {
             keys_of(&row.0).into_iter().for_each(|key| by_key.entry(key).or_default().push(row));
@@ -52,7 +52,7 @@ impl Reader {
         all
     }
 
-    fn of(rows: &[&(Touch, Seen)], key: String) -> Option<Self> {
+    fn of(rows: &[&(Touch, Occurrences)], key: String) -> Option<Self> {
         let most = *rows.iter().max_by_key(|(touch, seen)| (extent(touch), Reverse(seen.first_leaf)))?;
         let last = *rows.iter().max_by_key(|(_, seen)| seen.last_leaf)?;
         let sent = rows.iter().filter(|(touch, _)| matches!(touch.part, Part::Sent | Part::Withdrawn));
@@ -76,9 +76,9 @@ impl Reader {
     }
 
     /// How often they had access in any way, and when first and last.
-    pub(super) fn seen(&self) -> Seen {
+    pub(super) fn seen(&self) -> Occurrences {
         let [_, (_, first), (_, last)] = &self.rows;
-        Seen { times: self.times, last: last.last, last_leaf: last.last_leaf, ..*first }
+        Occurrences { times: self.times, last: last.last, last_leaf: last.last_leaf, ..*first }
     }
 }
 
@@ -146,7 +146,7 @@ mod tests {
                 touched: vec![AccessedResource { because, ..AccessedResource::resource("R").by(view) }],
                 ..AccessRecord::new(at, "x", action)
             };
-            let seen = Seen { times: 1, first: at, last: at, first_leaf: leaf, last_leaf: leaf };
+            let seen = Occurrences { times: 1, first: at, last: at, first_leaf: leaf, last_leaf: leaf };
             (Access { leaf, record }.touches().remove(0), seen)
         });
         let readers = Reader::all(&Vec::from_iter(rows));

@@ -1,6 +1,6 @@
 //! The rows of an answer in words. Ids are links to further questions.
 
-use comity_client::accesses::{Part, Seen, Touch, Unsearched};
+use comity_client::accesses::{Occurrences, Part, Touch, UnsearchedParts};
 use comity_client::answer::{BallotKind, DisplayNames, Titles};
 use comity_core::audit::access::APPROVER_PREFIX;
 use comity_core::audit::access::NOTHING_SHOWN;
@@ -83,7 +83,7 @@ pub(super) struct Names<'a> {
 }
 
 /// The answer to a question.
-pub(super) fn table(names: &Names<'_>, kind: Kind, caption: &str, rows: &[(Touch, Seen)]) -> Table {
+pub(super) fn table(names: &Names<'_>, kind: Kind, caption: &str, rows: &[(Touch, Occurrences)]) -> Table {
     type Column<'a> = (&'static str, &'a dyn Fn(&Touch) -> Cell);
     let (language, words) = (names.language, Words::of(names.language));
     let who: Column<'_> = (words.who, &|touch| who(language, names.people, touch));
@@ -141,9 +141,9 @@ pub(super) fn readers(names: &Names<'_>, caption: &str, readers: &[Reader], deta
 pub(super) fn notes(
     language: Language,
     titles: &Titles,
-    unsearched: Unsearched,
+    unsearched: UnsearchedParts,
 ) -> impl Iterator<Item = String> + use<> {
-    let Unsearched { archived, loss_time } = unsearched;
+    let UnsearchedParts { archived, loss_time } = unsearched;
     let words = Words::of(language);
     let archived = (archived > 0).then(|| fill(words.archived, &[&archived.to_string()]));
     let loss = loss_time.map(|_| fill(words.loss, &[&language.time(loss_time)]));
@@ -160,7 +160,7 @@ pub(super) fn record(language: Language, titles: &Titles, record: RecordId) -> C
     }
 }
 
-fn when(language: Language, seen: &Seen) -> [Cell; 3] {
+fn when(language: Language, seen: &Occurrences) -> [Cell; 3] {
     let words = Words::of(language);
     let time = |at: comity_core::Timestamp| {
         let local = at.to_jiff().to_zoned_datetime(time_zone::local());
@@ -341,7 +341,7 @@ mod tests {
         let touched = vec![AccessedResource::resource("FR-P-0000000000000000").by("read")];
         let sent = AccessRecord { member: "DE".parse().ok(), touched, ..AccessRecord::new(at, "x", PAGE_SENT) };
         let touch = Access { leaf: 7, record: sent }.touches().remove(0);
-        let seen = Seen { times: 1, first: at, last: at, first_leaf: 7, last_leaf: 7 };
+        let seen = Occurrences { times: 1, first: at, last: at, first_leaf: 7, last_leaf: 7 };
         let rows = [(touch, seen)];
         let (people, titles) = (&DisplayNames::default(), &Titles::default());
         let table = table(&Names { language: Language::English, people, titles }, Kind::Record, "", &rows);

@@ -1,7 +1,7 @@
 //! Why an answer about the access log is not shown, in words.
 
 use comity_client::accesses::{InvalidAccess, NotRead};
-use comity_client::bundle::Unverified;
+use comity_client::bundle::BundleFault;
 use comity_client::heads::{UnverifiedHeads, WrongSignatures};
 use comity_client::log_trust::NotProven;
 
@@ -38,11 +38,11 @@ pub(super) fn not_proven(language: Language, error: NotProven) -> Problem {
     let words = Words::of(language);
     let why = match error {
         NotProven::Call(error) => return error.into(),
-        NotProven::Unverified(Unverified::Read { .. } | Unverified::Invalid(_) | Unverified::Damaged(_)) => {
+        NotProven::Unverified(BundleFault::Read { .. } | BundleFault::Invalid(_) | BundleFault::Damaged(_)) => {
             words.invalid_proof
         }
-        NotProven::Unverified(Unverified::OtherFederation { .. }) => words.other_federation,
-        NotProven::Unverified(Unverified::Unattested(_)) => words.signature,
+        NotProven::Unverified(BundleFault::OtherFederation { .. }) => words.other_federation,
+        NotProven::Unverified(BundleFault::Unattested(_)) => words.signature,
         NotProven::Checkpoint(_) => words.invalid_checkpoint,
         NotProven::Heads(UnverifiedHeads::NoList(_)) => words.no_list,
         NotProven::Heads(UnverifiedHeads::List(_)) => words.invalid_list,

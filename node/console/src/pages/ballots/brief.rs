@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use askama::Template;
 use comity_client::answer::{Ballot, BallotFilter, Consequences, Entry};
-use comity_client::{Tabled, TabledText};
+use comity_client::{TabledCommand, TabledText};
 use comity_core::list::consolidated_text::{Amendment, ConsolidatedText};
 use comity_core::list::{self, EntryId, Motion};
 use comity_core::records::proposal::PublicPart;
@@ -201,7 +201,7 @@ fn as_of(language: Language) -> String {
     fill(Words::of(language).as_of, &[&language.time(Some(jiff::Timestamp::now()))])
 }
 
-async fn texts_of(visit: &RequestContext, tabled: &[Tabled]) -> Result<Texts, Problem> {
+async fn texts_of(visit: &RequestContext, tabled: &[TabledCommand]) -> Result<Texts, Problem> {
     let ids = Vec::from_iter(tabled.iter().flat_map(|it| it.motion().entries()).cloned());
     let entries = Entry::with_texts(visit.node(), &ids).await?;
     Ok(entries.into_iter().filter_map(|entry| Some((entry.id.clone(), entry.text().ok()?))).collect())
@@ -209,7 +209,7 @@ async fn texts_of(visit: &RequestContext, tabled: &[Tabled]) -> Result<Texts, Pr
 
 /// Who the ballot is about, by the text that the entry would have, or else by the present ones. Empty for a motion
 /// about members or rules.
-fn who(language: Language, tabled: &Tabled, amendment: Option<&Amendment>, texts: &Texts) -> String {
+fn who(language: Language, tabled: &TabledCommand, amendment: Option<&Amendment>, texts: &Texts) -> String {
     if let Some(amendment) = amendment {
         return gist::who(language, &amendment.after().subject);
     }
@@ -221,7 +221,7 @@ fn who(language: Language, tabled: &Tabled, amendment: Option<&Amendment>, texts
 }
 
 /// `None` unless the ballot is on an amendment, and open.
-fn amendment(ballot: &Ballot, tabled: &Tabled, texts: &Texts) -> Option<Amendment> {
+fn amendment(ballot: &Ballot, tabled: &TabledCommand, texts: &Texts) -> Option<Amendment> {
     let old = texts.get(tabled.motion().entry()?).filter(|_| ballot.is_open())?;
     let TabledText::Subject(new) = tabled.text() else { return None };
     Some(Amendment::new(old.clone(), PublicPart::clone(new)))
@@ -243,7 +243,7 @@ fn in_one_line(fact: &Fact) -> String {
 }
 
 /// The attacks and proceedings in the tabled text, or else in that of each entry.
-fn of_subject(language: Language, ballot: &Ballot, tabled: &Tabled, texts: &Texts) -> Vec<Fact> {
+fn of_subject(language: Language, ballot: &Ballot, tabled: &TabledCommand, texts: &Texts) -> Vec<Fact> {
     let text_of = |entry| Some((entry, &**texts.get(entry)?));
     let facts = match (tabled.text(), tabled.motion()) {
         (TabledText::Subject(part), _) => Some(brief_subject::of_one(language, part)),
@@ -256,7 +256,10 @@ fn of_subject(language: Language, ballot: &Ballot, tabled: &Tabled, texts: &Text
 }
 
 /// The tabled statement of case in the reader's language, with its label, if it was written in another.
-async fn translation<'a>(visit: &RequestContext, tabled: &'a Tabled) -> Result<Option<(String, &'a str)>, Problem> {
+async fn translation<'a>(
+    visit: &RequestContext,
+    tabled: &'a TabledCommand,
+) -> Result<Option<(String, &'a str)>, Problem> {
     let TabledText::Subject(part) = tabled.text() else { return Ok(None) };
     let is_readers = |tag: &Slug| tag.as_str().split('-').next() == Some(visit.language.code());
     let found = part.translations.iter().find(|translation| is_readers(&translation.language));
@@ -266,7 +269,7 @@ async fn translation<'a>(visit: &RequestContext, tabled: &'a Tabled) -> Result<O
 }
 
 /// The authentic text.
-fn why(language: Language, tabled: &Tabled) -> &str {
+fn why(language: Language, tabled: &TabledCommand) -> &str {
     match tabled.text() {
         TabledText::Subject(part) => &part.statement_of_case,
         TabledText::Statement(statement) => &statement.statement,

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use comity_client::Coded;
-use comity_client::answer::{Entry, EntryFilter, RequestedSet, Tasks};
+use comity_client::answer::{Entry, EntryFilter, RequestedBatch, Tasks};
 use comity_client::signing::ToSign;
 use comity_core::approvals::approval::ApprovalKind;
 use comity_core::list::{Command, EntryId, Ground};
@@ -173,7 +173,7 @@ fn grounds() -> impl Iterator<Item = Ground> {
 
 pub(super) async fn review(visit: &RequestContext, selection: &Selection<'_>) -> Result<Done, Problem> {
     let entries: Vec<EntryId> = selection.ids()?;
-    let requested = RequestedSet::review(visit.node(), &entries, Some(review_reasons::typed(visit)?)).await?;
+    let requested = RequestedBatch::review(visit.node(), &entries, Some(review_reasons::typed(visit)?)).await?;
     let is_asked = |it: &ToSign| matches!(&it.command, Command::Review(review) if entries.contains(&review.entry));
     Box::pin(report::requested(visit, requested, is_asked)).await
 }
@@ -186,6 +186,6 @@ pub(super) async fn delist(visit: &RequestContext, selection: &Selection<'_>) ->
         return Err(Problem::field("statement", words.write));
     }
     let entries: Vec<EntryId> = selection.ids()?;
-    let requested = RequestedSet::delist(visit.node(), &entries, ground, statement).await?;
+    let requested = RequestedBatch::delist(visit.node(), &entries, ground, statement).await?;
     Box::pin(report::requested(visit, requested, |it| it.delists(&entries, ground, statement))).await
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use askama::Template;
 use comity_client::Coded;
-use comity_client::answer::{Acknowledged, Approval, ApprovalState, BatchItem, LeftOut, RequestedSet, Titles};
+use comity_client::answer::{AcknowledgeResult, Approval, ApprovalState, BatchItem, LeftOut, RequestedBatch, Titles};
 use comity_client::signing::ToSign;
 use comity_core::RecordId;
 
@@ -50,7 +50,7 @@ pub(in crate::pages) fn sign_by_command(language: Language, approval: &Approval)
 /// If the author must sign too, this signs each command, after `is_asked` has confirmed that it is a requested one.
 pub(in crate::pages) async fn requested(
     visit: &RequestContext,
-    set: RequestedSet,
+    set: RequestedBatch,
     is_asked: impl Fn(&ToSign) -> bool + Send,
 ) -> Result<Done, Problem> {
     let words = Words::of(visit.language);
@@ -90,7 +90,7 @@ async fn sign(
     Ok(words.signed.to_owned())
 }
 
-pub(super) async fn acknowledged(visit: &RequestContext, answer: &Acknowledged) -> Result<Done, Problem> {
+pub(super) async fn acknowledged(visit: &RequestContext, answer: &AcknowledgeResult) -> Result<Done, Problem> {
     let words = Words::of(visit.language);
     let message = match answer.acknowledged.len() {
         0 => words.nothing.to_owned(),

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_client::answer::{Filtered, MixedText, NeedsItsId, Record, RecordFilter, RecordState, RequestedSet};
+use comity_client::answer::{FilteredDrafts, MixedText, NeedsItsId, Record, RecordFilter, RecordState, RequestedBatch};
 use comity_core::approvals::approval::ApprovalKind;
 use comity_core::list::Command;
 use comity_core::records::document::LinkTarget;
@@ -111,10 +111,11 @@ pub(super) async fn check(visit: &RequestContext, selection: &Selection<'_>) -> 
         selection.offered.iter().filter_map(|value| Some((version(value)?.0, *value))).collect();
     let (mut records, _) = proposals(visit).await?;
     records.retain(|record| values.contains_key(&record.id));
-    let (filtered, mixed) = (Filtered::records(&records).for_tabling(), MixedText::list(visit.node(), None).await?);
+    let (filtered, mixed) =
+        (FilteredDrafts::records(&records).for_tabling(), MixedText::list(visit.node(), None).await?);
     if selection.is_filter {
         let higher = records.iter().filter(|it| filtered.record(it) == Some(NeedsItsId::HigherMarking));
-        Filtered::remember(visit.node(), &Vec::from_iter(higher.map(|it| it.id))).await?;
+        FilteredDrafts::remember(visit.node(), &Vec::from_iter(higher.map(|it| it.id))).await?;
     }
     let mut rows: Vec<(bool, Vec<Cell>)> = Vec::new();
     for (record, value) in records.iter().filter_map(|record| Some((record, *values.get(&record.id)?))) {
@@ -146,7 +147,7 @@ pub(super) async fn check(visit: &RequestContext, selection: &Selection<'_>) -> 
 pub(super) async fn request(visit: &RequestContext, selection: &Selection<'_>) -> Result<Done, Problem> {
     let proposals = selection.ticked.iter().map(|value| version(value).map(|(id, version)| (id, Some(version))));
     let proposals: Vec<_> = proposals.collect::<Option<_>>().ok_or(Problem::Missing)?;
-    let requested = RequestedSet::table(visit.node(), &proposals, selection.began_as_filter).await?;
+    let requested = RequestedBatch::table(visit.node(), &proposals, selection.began_as_filter).await?;
     let asked: BTreeSet<RecordId> = proposals.iter().map(|(id, _)| *id).collect();
     let is_asked = |command: &Command| matches!(command, Command::Table(table) if table.motion.proposal().is_some_and(|id| asked.contains(&id)));
     Box::pin(report::requested(visit, requested, |it| is_asked(&it.command))).await

@@ -3,7 +3,7 @@
 mod effects;
 
 use comity_client::BallotAction;
-use comity_client::answer::{AcknowledgeError, Acknowledged, Ballot, BallotFilter, RequestedSet};
+use comity_client::answer::{AcknowledgeError, AcknowledgeResult, Ballot, BallotFilter, RequestedBatch};
 use comity_core::approvals::approval::ApprovalKind;
 use comity_core::list::tabled_together::BallotClass;
 use comity_core::list::{self, BallotAnswer, BallotId, Command};
@@ -151,7 +151,7 @@ pub(super) async fn request(visit: &RequestContext, selection: &Selection<'_>) -
         None => return Err(Problem::field("choice", words.choose)),
     };
     let requested =
-        RequestedSet::vote(visit.node(), (&ballots, class(visit)), selection.began_as_filter, choice, reason, false)
+        RequestedBatch::vote(visit.node(), (&ballots, class(visit)), selection.began_as_filter, choice, reason, false)
             .await?;
     let action = BallotAction::Vote { choice, reason: reason.to_owned(), correct: false };
     let is_asked =
@@ -160,18 +160,18 @@ pub(super) async fn request(visit: &RequestContext, selection: &Selection<'_>) -
 }
 
 async fn acknowledge(visit: &RequestContext, ballots: &[BallotId]) -> Result<Done, Problem> {
-    let answer = match Acknowledged::send(visit.node(), ballots, class(visit)).await {
+    let answer = match AcknowledgeResult::send(visit.node(), ballots, class(visit)).await {
         // Only the node knows whether the person must sign.
         Err(error) if error.reason() == Some(Reason::SignatureMissing) => {
             // The form's request id belongs to the unsigned call. The node accepts ballots that are acknowledged already.
             let (node, key) = (visit.node().with_request_id(visit.shared.secrets.fresh()), signatures::key(visit)?);
-            Box::pin(Acknowledged::send_signed(&node, ballots, class(visit), &key)).await.map_err(
-                |error| match error {
+            Box::pin(AcknowledgeResult::send_signed(&node, ballots, class(visit), &key)).await.map_err(|error| {
+                match error {
                     AcknowledgeError::Call(error) => Problem::from(error),
                     AcknowledgeError::Wrong(error) => Problem::from(error),
                     AcknowledgeError::Random(error) => Problem::Key(error.to_string()),
-                },
-            )?
+                }
+            })?
         }
         answer => answer?,
     };

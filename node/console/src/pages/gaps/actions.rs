@@ -1,7 +1,7 @@
 //! The links to the forms that close one gap, or a group of gaps. The usual action comes first.
 
 use comity_client::GapStep;
-use comity_client::answer::{Drafted, Gap};
+use comity_client::answer::{Gap, GapDraftId};
 use comity_client::wire::text_or_empty;
 use comity_core::official::gaps::GapKind;
 
@@ -90,9 +90,9 @@ pub(super) fn of_gap(language: Language, gap: &Gap, step: GapStep, has_pair: boo
 }
 
 /// The link to what was drafted for a gap.
-pub(super) fn drafted(language: Language, drafted: &Drafted) -> Cell {
+pub(super) fn drafted(language: Language, drafted: &GapDraftId) -> Cell {
     match drafted {
-        Drafted::Proposal(id) => Cell::link(Words::of(language).see_draft, format!("/proposals/{id}")),
-        Drafted::Approval(id) => Cell::link(Words::of(language).see_approval, format!("/approvals/{id}")),
+        GapDraftId::Proposal(id) => Cell::link(Words::of(language).see_draft, format!("/proposals/{id}")),
+        GapDraftId::Approval(id) => Cell::link(Words::of(language).see_approval, format!("/approvals/{id}")),
     }
 }

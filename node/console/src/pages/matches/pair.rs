@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use askama::Template;
-use comity_client::Undecided;
+use comity_client::UndecidedPairs;
 use comity_client::answer::{Candidate, MatchDecision, MatchedSubject, MixedText, NewMatchDecision, Titles};
 use comity_core::messages::reason::Reason;
 use comity_core::subjects::subject::SourceRecord;
@@ -72,7 +72,7 @@ struct Pair {
 async fn queue(visit: &RequestContext) -> Result<Vec<Candidate>, Problem> {
     let filter = found::asked(visit)?;
     if filter.ids.is_empty() && filter.kinds.is_empty() {
-        return Ok(Undecided::get(visit.node()).await?.all().cloned().collect());
+        return Ok(UndecidedPairs::get(visit.node()).await?.all().cloned().collect());
     }
     let (gaps, steps) = found::read(visit, &filter).await?;
     let pairs = gaps.iter().flat_map(|(gap, _)| match filter.ids.is_empty() {

@@ -1,7 +1,7 @@
 //! The tables of the report. Each figure is a link to its rows.
 
 use comity_client::answer::Titles;
-use comity_client::audit_report::{Counted, Figure, Report, Section};
+use comity_client::audit_report::{Figure, FigureCount, Report, Section};
 use comity_core::audit::anomaly::{Finding, Identity, Rule};
 use comity_core::members::pins::{PINS, PinEvent};
 use comity_core::records::clearance::changes::ClearanceEvent;
@@ -103,14 +103,14 @@ pub(super) fn all(visit: &RequestContext, report: &Report) -> Vec<(Table, String
         }
         (Table::new(language, title, columns, rows), note)
     };
-    let count = |Counted { figure, count }: &Counted| match count {
+    let count = |FigureCount { figure, count }: &FigureCount| match count {
         0 => Cell::from("0"),
         _ => Cell::link(count.to_string(), figure::link(figure, &report.selection)),
     };
     let grid = |section: Section, title: &str, names: &[&'static str]| {
         let (kinds, rows) = report.grid(section);
-        let row = |row: &Vec<Counted>| {
-            let named = row.iter().take(1).flat_map(|Counted { figure, .. }| match section {
+        let row = |row: &Vec<FigureCount>| {
+            let named = row.iter().take(1).flat_map(|FigureCount { figure, .. }| match section {
                 Section::Dossiers => vec![figure.subject.as_str().into(), figure.object.as_str().into()],
                 Section::Exports => vec![who(visit, &figure.subject, words.own_node)],
                 _ => vec![Cell::from(language.member(&figure.subject))],
