@@ -24,7 +24,7 @@ use crate::reads::list_age::{LeaderContact, QuorumAge};
 use crate::replication::server::PeerConsensus;
 use crate::runtime::boxed::boxed;
 use crate::snapshots::pull::Puller;
-use crate::state::applied::{Applied, Position};
+use crate::state::applied::{AppliedList, Position};
 use crate::state::state_machine::Raft;
 use crate::state::stored_states::StoredStates;
 use crate::submission::forwarding::Forwarder;
@@ -38,7 +38,7 @@ use crate::transport::peers::Peers;
 #[derive(Clone)]
 pub struct Consensus {
     member: MemberId,
-    pub(crate) applied: Applied,
+    pub(crate) applied: AppliedList,
     pub(crate) peers: Peers,
     pub(crate) part: Option<KnownSync<Inner>>,
 }
@@ -49,7 +49,7 @@ pub(crate) struct Inner {
     is_founder: bool,
     pub(crate) raft: Raft,
     pub(crate) log: LogStore,
-    pub(crate) applied: Applied,
+    pub(crate) applied: AppliedList,
     pub(crate) peers: Peers,
     pub(crate) forwarder: Forwarder,
     /// One permit for each command that is being submitted.

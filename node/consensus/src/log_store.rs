@@ -44,11 +44,11 @@ use crate::types::{Command, Entry, LogId};
 use archives::Archives;
 use leaves::Place;
 use reader::Reader;
-use recent::{Recent, entry_bytes};
+use recent::{RecentEntries, entry_bytes};
 use state::{State, lock};
 use writer::{Write, Writer};
 
-pub(crate) use commands::Purged;
+pub(crate) use commands::PurgedLog;
 pub(crate) use leaves::Leaves;
 pub use mark::{AccessLogMark, WitnessedHead};
 #[cfg(feature = "simulation")]
@@ -64,16 +64,16 @@ const READ_MAX_RETRIES: u32 = 1_000;
 
 /// The log of this node. Clones share it.
 #[derive(Clone)]
-pub(crate) struct LogStore(Arc<Shared>);
+pub(crate) struct LogStore(Arc<LogStoreState>);
 
-struct Shared {
+struct LogStoreState {
     reader: Reader,
     writer: mpsc::Sender<Write>,
     state: Arc<Mutex<State>>,
     leaves: Leaves,
     archives: Archives,
     /// The purged part when the log was opened.
-    purged_before: Option<Purged>,
+    purged_before: Option<PurgedLog>,
     /// How far the access log had been offered when the log was opened.
     mark_before: Option<AccessLogMark>,
     /// The last cosigned heads of other members' access logs when the log was opened.
@@ -96,7 +96,7 @@ impl LogStore {
         let state = Arc::new(Mutex::new(State {
             vote: opened.vote,
             committed: opened.committed,
-            recent: Recent::above(opened.last.as_ref().map_or(0, |id| id.index + 1)),
+            recent: RecentEntries::above(opened.last.as_ref().map_or(0, |id| id.index + 1)),
             first,
             last: opened.last,
             purged: opened.purged.as_ref().map(|purged| purged.last),
@@ -108,8 +108,17 @@ impl LogStore {
         tokio::spawn(writer::run(run, queue));
         let (reader, purged_before, lock) = (Reader::File(opened.reader), opened.purged, Some(opened.lock));
         let (mark_before, witnessed_before) = (opened.mark, opened.witnessed);
-        let shared =
-            Shared { reader, writer, state, leaves, archives, purged_before, mark_before, witnessed_before, lock };
+        let shared = LogStoreState {
+            reader,
+            writer,
+            state,
+            leaves,
+            archives,
+            purged_before,
+            mark_before,
+            witnessed_before,
+            lock,
+        };
         Ok(Self(Arc::new(shared)))
     }
 
@@ -125,13 +134,22 @@ impl LogStore {
         tokio::spawn(memory::run(disk.clone(), queue, Arc::clone(&state), leaves.clone()));
         let archives = Archives::default();
         let (reader, mark_before, witnessed_before, lock) = (Reader::Memory(disk), None, Vec::new(), None);
-        let shared =
-            Shared { reader, writer, state, leaves, archives, purged_before, mark_before, witnessed_before, lock };
+        let shared = LogStoreState {
+            reader,
+            writer,
+            state,
+            leaves,
+            archives,
+            purged_before,
+            mark_before,
+            witnessed_before,
+            lock,
+        };
         Self(Arc::new(shared))
     }
 
     /// The purged part when the log was opened. The entries after it must be applied again.
-    pub(crate) fn purged_before(&self) -> Option<&Purged> {
+    pub(crate) fn purged_before(&self) -> Option<&PurgedLog> {
         self.0.purged_before.as_ref()
     }
 
@@ -259,7 +277,7 @@ impl LogStore {
     ///
     /// INVARIANT: the texts in `erased` are deleted in the same transaction, so that no text remains on a node that knows that it must be
     /// erased.
-    pub(crate) async fn install(&self, snapshot: Purged, staged_from: u64, erased: Vec<Hex32>) -> io::Result<()> {
+    pub(crate) async fn install(&self, snapshot: PurgedLog, staged_from: u64, erased: Vec<Hex32>) -> io::Result<()> {
         lock(&self.0.state).erased.extend(&erased);
         let gap = archive_rows::gap(self.0.leaves.count(), staged_from);
         self.written(|done| Write::Install { snapshot, staged_from, erased, done }).await?;

@@ -9,7 +9,7 @@ use comity_core::values::canonical::Hex32;
 use crate::archive::segment_fetch::Sources;
 use crate::consensus::Inner;
 use crate::log_store::LogStore;
-use crate::state::applied::Applied;
+use crate::state::applied::AppliedList;
 use crate::transport::peers::Peers;
 
 const INTERVAL: Duration = Duration::from_secs(3_600);
@@ -40,7 +40,7 @@ pub(crate) async fn run(inner: WeakKnownSync<Inner>, pause: Duration) {
 struct Archiver {
     inner: WeakKnownSync<Inner>,
     log: LogStore,
-    applied: Applied,
+    applied: AppliedList,
     peers: Peers,
 }
 

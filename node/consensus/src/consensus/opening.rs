@@ -26,7 +26,7 @@ use crate::runtime::boxed::boxed;
 use crate::snapshots::pages;
 use crate::snapshots::pull::Puller;
 use crate::snapshots::texts;
-use crate::state::applied::Applied;
+use crate::state::applied::AppliedList;
 use crate::state::replay::ReplayError;
 use crate::state::restart;
 use crate::state::state_machine::{Raft, StateMachine};
@@ -131,7 +131,7 @@ impl Consensus {
         let peers = Peers::new(genesis.federation(), node_id(member, incarnation), dial);
         let list = bootstrap.map_or_else(|| ListState::new(genesis), Arc::unwrap_or_clone);
         ensure_not_retired(member, incarnation, [&list])?;
-        let applied = Applied::new(list, 0, Leaves::default(), None);
+        let applied = AppliedList::new(list, 0, Leaves::default(), None);
         applied.roster(|roster| peers.follow(roster, &BTreeSet::new()));
         Ok(Self { member, applied, peers, part: None })
     }
@@ -177,7 +177,7 @@ impl Consensus {
         }
         let pool = Pool::new(tuning.resubmit_ms);
         let from = log.purged_before().map_or(0, |purged| purged.last.index + 1);
-        let applied = Applied::new(list, from, log.leaves().clone(), bootstrap);
+        let applied = AppliedList::new(list, from, log.leaves().clone(), bootstrap);
         let quorum_age = QuorumAge::default();
         let raft = Box::pin(Raft::build(
             node,

@@ -27,7 +27,7 @@ use sqlx::{Connection as _, Row as _, Sqlite};
 use tokio::sync::watch;
 
 use self::newest::NewestRoots;
-use self::signed::Recorded;
+use self::signed::SigningPermission;
 use crate::cosigning::digest::DigestKind;
 use crate::log_store::on_disk::ensure_on_disk;
 use crate::runtime::boxed::boxed;
@@ -306,15 +306,15 @@ impl Cosigner {
         for note in notes {
             let Checkpoint { origin, size, root } = note.checkpoint.clone();
             match signed::record(&mut transaction, &note.checkpoint).await? {
-                Recorded::New => {
+                SigningPermission::New => {
                     self.recorded.fetch_add(1, Ordering::Relaxed);
                 }
-                Recorded::Same => {}
-                Recorded::Other(signed) => {
+                SigningPermission::Same => {}
+                SigningPermission::Other(signed) => {
                     self.alarm.store(true, Ordering::Relaxed);
                     return Err(CosignError::OwnFork { origin, size, signed, computed: root });
                 }
-                Recorded::Pruned => return Err(CosignError::Pruned { origin, size }),
+                SigningPermission::Pruned => return Err(CosignError::Pruned { origin, size }),
             }
         }
         transaction.commit().await?;

@@ -28,7 +28,7 @@ pub(super) struct ArchiveRow {
 }
 
 /// A segment whose archive is on the disk.
-pub(super) struct Archived {
+pub(super) struct SegmentOnDisk {
     pub(super) number: u64,
     pub(super) row: ArchiveRow,
     pub(super) kept: Vec<KeptCommand>,
@@ -62,8 +62,8 @@ pub(super) fn kept_of(number: u64, segment: &Segment) -> Vec<KeptCommand> {
 }
 
 /// Records an archive, and leaves only the kept commands of its segment in the table.
-pub(super) async fn save(db: &mut SqliteConnection, archived: &Archived) -> io::Result<()> {
-    let Archived { number, row, kept, is_from_rows } = archived;
+pub(super) async fn save(db: &mut SqliteConnection, archived: &SegmentOnDisk) -> io::Result<()> {
+    let SegmentOnDisk { number, row, kept, is_from_rows } = archived;
     let leaves: Vec<String> = kept.iter().map(|command| command.leaf.to_string()).collect();
     sqlx::query("DELETE FROM command WHERE leaf >= $1 AND leaf < $2 AND leaf NOT IN (SELECT value FROM json_each($3))")
         .bind(to_sql(number * SEGMENT_COMMANDS))

@@ -43,7 +43,7 @@ async fn log_with(leaves: std::ops::Range<usize>) -> (TempDir, Federation, LogSt
     let log = open(&folder, &federation).await;
     let (first, commands) = (leaves.start as u64, leaves.end as u64);
     log.stage(first, COMMANDS[leaves].iter().cloned().map(Command::arriving).collect()).await.unwrap();
-    let snapshot = Purged { last: id(1, commands), commands, membership: StoredMembership::default() };
+    let snapshot = PurgedLog { last: id(1, commands), commands, membership: StoredMembership::default() };
     log.install(snapshot, first, Vec::new()).await.unwrap();
     (folder, federation, log)
 }

@@ -22,13 +22,13 @@ const RESERVE_BYTES: u64 = 64 * 1024 * 1024;
 pub(super) struct Archives {
     /// The data folder. A simulated disk has none, and no archives.
     folder: Option<PathBuf>,
-    known: Mutex<Known>,
+    known: Mutex<KnownSegments>,
     /// Notified when there may be a segment to archive or to fetch.
     pub(super) due: Arc<Notify>,
 }
 
 #[derive(Debug, Default)]
-struct Known {
+struct KnownSegments {
     /// The segments whose commands are not all in `consensus.db`. `None` while one is missing.
     segments: BTreeMap<u64, Option<ArchiveRow>>,
     /// The segment that was read last, because it is read in several pages.
@@ -39,10 +39,14 @@ struct Known {
 
 impl Archives {
     pub(super) fn new(folder: PathBuf, segments: BTreeMap<u64, Option<ArchiveRow>>) -> Self {
-        Self { folder: Some(folder), known: Mutex::new(Known { segments, ..Known::default() }), due: Arc::default() }
+        Self {
+            folder: Some(folder),
+            known: Mutex::new(KnownSegments { segments, ..KnownSegments::default() }),
+            due: Arc::default(),
+        }
     }
 
-    fn known(&self) -> MutexGuard<'_, Known> {
+    fn known(&self) -> MutexGuard<'_, KnownSegments> {
         self.known.lock().unwrap_or_else(PoisonError::into_inner)
     }
 

@@ -11,7 +11,7 @@ use comity_core::values::canonical::Hex32;
 use tokio::sync::Notify;
 
 use super::LogStore;
-use super::archive_rows::{self, Archived};
+use super::archive_rows::{self, SegmentOnDisk};
 use super::archives::ensure_room;
 use super::writer::Write;
 use crate::archive::segment::{MissingSegment, Segment};
@@ -105,7 +105,7 @@ impl LogStore {
         let kept = off_thread(move || archive_rows::kept_of(number, &parsed)).await?;
         // A reader that misses the rows finds the archive, because it is served before they are deleted.
         let row = self.0.archives.write(number, segment).await?;
-        self.written(|done| Write::Archive { archived: Archived { number, row, kept, is_from_rows }, done }).await
+        self.written(|done| Write::Archive { archived: SegmentOnDisk { number, row, kept, is_from_rows }, done }).await
     }
 
     /// Gives the unused space of `consensus.db` back to the file system, if that is worth it. Returns whether it was.

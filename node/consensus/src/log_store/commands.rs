@@ -19,7 +19,7 @@ use crate::types::{Command, LogId, RaftLeaderId, StoredMembership};
 
 /// The purged part of the log, and its results.
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) struct Purged {
+pub(crate) struct PurgedLog {
     /// The last purged entry.
     pub(crate) last: LogId,
     /// The number of leaves in the command log after it.
@@ -28,13 +28,13 @@ pub(crate) struct Purged {
     pub(crate) membership: StoredMembership,
 }
 
-impl Purged {
+impl PurgedLog {
     pub(super) fn end(&self) -> u64 {
         self.last.index + 1
     }
 }
 
-pub(super) async fn purged(db: &mut SqliteConnection) -> io::Result<Option<Purged>> {
+pub(super) async fn purged(db: &mut SqliteConnection) -> io::Result<Option<PurgedLog>> {
     let row = sqlx::query(
         "SELECT term, leader, idx, commands, membership_term, membership_leader, membership_idx, membership FROM purged",
     )
@@ -50,7 +50,7 @@ pub(super) async fn purged(db: &mut SqliteConnection) -> io::Result<Option<Purge
             StoredMembership::new(Some(id), membership(&body)?)
         }
     };
-    Ok(Some(Purged { last: log_id(&row)?, commands: from_sql(column(&row, 3)?)?, membership }))
+    Ok(Some(PurgedLog { last: log_id(&row)?, commands: from_sql(column(&row, 3)?)?, membership }))
 }
 
 fn membership(body: &[u8]) -> io::Result<crate::types::Membership> {
@@ -58,7 +58,7 @@ fn membership(body: &[u8]) -> io::Result<crate::types::Membership> {
     wire::membership(wire).map_err(|e| broken(&e.to_string()))
 }
 
-async fn save_purged(db: &mut SqliteConnection, purged: &Purged) -> io::Result<()> {
+async fn save_purged(db: &mut SqliteConnection, purged: &PurgedLog) -> io::Result<()> {
     let id = purged.membership.log_id().as_ref();
     let body = id.map(|_| wire::from_membership(purged.membership.membership()).encode_to_vec());
     sqlx::query("INSERT OR REPLACE INTO purged VALUES (1, $1, $2, $3, $4, $5, $6, $7, $8)")
@@ -120,11 +120,11 @@ pub(super) fn size_bytes(submission: &Submission) -> usize {
 /// INVARIANT: accepted commands are moved to their table, refused ones are deleted, and entries that are not applied are not touched.
 pub(super) async fn purge(
     db: &mut SqliteConnection,
-    before: Option<&Purged>,
+    before: Option<&PurgedLog>,
     upto: &LogId,
     max_entries: u64,
     leaves: &Leaves,
-) -> io::Result<Purged> {
+) -> io::Result<PurgedLog> {
     let row = sqlx::query("SELECT min(idx) FROM raft_log").fetch_one(&mut *db).await.map_err(failed)?;
     let first = column::<Option<i64>>(&row, 0)?.map(from_sql).transpose()?.unwrap_or(upto.index);
     let end = first.saturating_add(max_entries).min(upto.index + 1);
@@ -147,14 +147,14 @@ pub(super) async fn purge(
     let (leaf, indexes) = leaves.below(end);
     move_leaves(&mut *db, leaf, &indexes).await?;
     let purged =
-        Purged { last, commands: leaf + indexes.len() as u64, membership: latest(&mut *db, before, end).await? };
+        PurgedLog { last, commands: leaf + indexes.len() as u64, membership: latest(&mut *db, before, end).await? };
     cut(&mut *db, end).await?;
     save_purged(db, &purged).await?;
     Ok(purged)
 }
 
 /// The last membership before the entry `end`.
-async fn latest(db: &mut SqliteConnection, before: Option<&Purged>, end: u64) -> io::Result<StoredMembership> {
+async fn latest(db: &mut SqliteConnection, before: Option<&PurgedLog>, end: u64) -> io::Result<StoredMembership> {
     let sql = "SELECT term, leader, idx, body FROM raft_log WHERE kind = 2 AND idx < $1 ORDER BY idx DESC LIMIT 1";
     let row = sqlx::query(sql).bind(to_sql(end)).fetch_optional(db).await.map_err(failed)?;
     match row {
@@ -232,7 +232,7 @@ pub(super) async fn clear_staged(db: &mut SqliteConnection) -> io::Result<()> {
 /// Installs a snapshot whose leaves from `staged_from` on were fetched. The segments before that which this node lacks are recorded.
 pub(super) async fn install(
     db: &mut SqliteConnection,
-    snapshot: &Purged,
+    snapshot: &PurgedLog,
     staged_from: u64,
     leaves: &Leaves,
 ) -> io::Result<()> {

@@ -11,10 +11,10 @@ use comity_core::values::fault::{self, Fault};
 use openraft::EntryPayload;
 use tokio::sync::mpsc;
 
-use super::commands::{CommandRows, Purged};
+use super::commands::{CommandRows, PurgedLog};
 use super::leaves::Leaves;
 use super::owner::LogOwner;
-use super::recent::{Recent, entry_bytes};
+use super::recent::{RecentEntries, entry_bytes};
 use super::state::{State, lock};
 use super::writer::Write;
 use crate::runtime::random;
@@ -43,7 +43,7 @@ struct Disk {
     entries: BTreeMap<u64, Entry>,
     /// The leaves whose entries are purged.
     commands: BTreeMap<u64, Command>,
-    purged: Option<Purged>,
+    purged: Option<PurgedLog>,
     staged: BTreeMap<u64, Command>,
     erased: HashSet<Hex32>,
     texts: BTreeMap<Hex32, PublicText>,
@@ -92,8 +92,8 @@ impl SimulatedDisk {
         State {
             vote: disk.vote,
             committed: disk.committed,
-            recent: Recent::above(last.as_ref().map_or(0, |id| id.index + 1)),
-            first: disk.purged.as_ref().map_or(0, Purged::end),
+            recent: RecentEntries::above(last.as_ref().map_or(0, |id| id.index + 1)),
+            first: disk.purged.as_ref().map_or(0, PurgedLog::end),
             last,
             purged,
             erased: disk.erased.clone(),
@@ -101,7 +101,7 @@ impl SimulatedDisk {
         }
     }
 
-    pub(super) fn purged(&self) -> Option<Purged> {
+    pub(super) fn purged(&self) -> Option<PurgedLog> {
         self.disk().purged.clone()
     }
 
@@ -173,7 +173,7 @@ impl SimulatedDisk {
             }
         }
         let end = disk.entries.last_key_value().map_or(0, |(index, _)| index + 1);
-        let end = end.max(disk.purged.as_ref().map_or(0, Purged::end));
+        let end = end.max(disk.purged.as_ref().map_or(0, PurgedLog::end));
         let mut state = lock(state);
         // INVARIANT: the committed position is never after the last durable entry.
         if let Some(committed) = state.committed.filter(|id| id.index < end) {
@@ -216,7 +216,7 @@ impl Disk {
         let membership = latest.or_else(|| before.map(|purged| purged.membership.clone())).unwrap_or_default();
         let commands = self.move_leaves(leaves, end);
         self.cut(end);
-        self.purged = Some(Purged { last: *upto, commands, membership });
+        self.purged = Some(PurgedLog { last: *upto, commands, membership });
     }
 
     /// Returns the number of leaves after it.
@@ -242,7 +242,7 @@ impl Disk {
     }
 
     /// Like [`super::commands::install`].
-    fn install(&mut self, snapshot: &Purged, staged_from: u64, leaves: &Leaves) {
+    fn install(&mut self, snapshot: &PurgedLog, staged_from: u64, leaves: &Leaves) {
         self.move_leaves(leaves, u64::MAX);
         drop(self.commands.split_off(&staged_from));
         let staged: Vec<(u64, Command)> =

@@ -12,7 +12,7 @@ use sqlx::sqlite::{
 use sqlx::{ConnectOptions as _, Row as _};
 
 use super::archive_rows::{self, ArchiveRow};
-use super::commands::{self, Purged};
+use super::commands::{self, PurgedLog};
 use super::mark::{self, AccessLogMark, WitnessedHead};
 use super::owner::LogOwner;
 use super::rows;
@@ -139,21 +139,21 @@ pub enum OpenLogError {
     },
 }
 
-pub(super) struct Opened {
+pub(super) struct OpenedLog {
     pub(super) writer: SqliteConnection,
     pub(super) reader: SqlitePool,
     pub(super) lock: File,
     pub(super) vote: Option<Vote>,
     pub(super) committed: Option<LogId>,
     pub(super) last: Option<LogId>,
-    pub(super) purged: Option<Purged>,
+    pub(super) purged: Option<PurgedLog>,
     pub(super) archives: BTreeMap<u64, Option<ArchiveRow>>,
     pub(super) erased: HashSet<Hex32>,
     pub(super) mark: Option<AccessLogMark>,
     pub(super) witnessed: Vec<WitnessedHead>,
 }
 
-pub(super) async fn open(folder: PathBuf, owner: LogOwner) -> Result<Opened, OpenLogError> {
+pub(super) async fn open(folder: PathBuf, owner: LogOwner) -> Result<OpenedLog, OpenLogError> {
     let path = folder.join("consensus.db");
     let lock = lock_file(&folder)?;
     let options = SqliteConnectOptions::new()
@@ -183,7 +183,7 @@ pub(super) async fn open(folder: PathBuf, owner: LogOwner) -> Result<Opened, Ope
     let committed = rows::committed(&mut writer).await.map_err(content)?;
     let purged = commands::purged(&mut writer).await.map_err(content)?;
     let last = rows::last(&mut writer).await.map_err(content)?.or(purged.as_ref().map(|purged| purged.last));
-    let first = purged.as_ref().map_or(0, Purged::end);
+    let first = purged.as_ref().map_or(0, PurgedLog::end);
     rows::check_beginning(&mut writer, first).await.map_err(content)?;
     commands::check_end(&mut writer, purged.as_ref().map_or(0, |purged| purged.commands)).await.map_err(content)?;
     commands::clear_staged(&mut writer).await.map_err(content)?;
@@ -192,7 +192,7 @@ pub(super) async fn open(folder: PathBuf, owner: LogOwner) -> Result<Opened, Ope
     let mark = mark::read(&mut writer).await.map_err(content)?;
     let witnessed = mark::witnessed(&mut writer).await.map_err(content)?;
     sqlx::raw_sql("COMMIT").execute(&mut writer).await.map_err(database)?;
-    Ok(Opened { writer, reader, lock, vote, committed, last, purged, archives, erased, mark, witnessed })
+    Ok(OpenedLog { writer, reader, lock, vote, committed, last, purged, archives, erased, mark, witnessed })
 }
 
 fn lock_file(folder: &Path) -> Result<File, OpenLogError> {

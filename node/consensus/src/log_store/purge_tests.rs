@@ -248,7 +248,7 @@ async fn staged_commands_are_installed_or_discarded() {
 
     log.stage(3, pulled.clone()).await.unwrap();
     let membership = crate::types::StoredMembership::default();
-    let snapshot = Purged { last: id(2, 20), commands: 8, membership };
+    let snapshot = PurgedLog { last: id(2, 20), commands: 8, membership };
     log.install(snapshot.clone(), 3, Vec::new()).await.unwrap();
     let all: Vec<Submission> =
         own.iter().map(submission).chain(pulled.iter().map(|command| command.submission().clone())).collect();

@@ -14,7 +14,7 @@ const ENTRY_OVERHEAD_BYTES: usize = 256;
 
 /// The last entries of the log, without a gap. Entries that are not on the disk yet are always included.
 #[derive(Debug, Default)]
-pub(super) struct Recent {
+pub(super) struct RecentEntries {
     entries: VecDeque<Entry>,
     bytes: usize,
     /// The entries before this index are on the disk.
@@ -30,7 +30,7 @@ pub(super) fn entry_bytes(entry: &Entry) -> usize {
     ENTRY_OVERHEAD_BYTES + command
 }
 
-impl Recent {
+impl RecentEntries {
     /// Without entries, for a log on the disk that ends before `end`.
     pub(super) fn above(end: u64) -> Self {
         Self { durable_end: end, ..Self::default() }

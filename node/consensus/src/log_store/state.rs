@@ -5,7 +5,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use comity_core::values::canonical::Hex32;
 
-use super::recent::Recent;
+use super::recent::RecentEntries;
 use crate::types::{LogId, Vote};
 
 /// The state that is known without reading the file.
@@ -18,7 +18,7 @@ pub(super) struct State {
     pub(super) last: Option<LogId>,
     /// The last entry that openraft does not need any more. The file may still have it.
     pub(super) purged: Option<LogId>,
-    pub(super) recent: Recent,
+    pub(super) recent: RecentEntries,
     /// Digests of the texts that were erased.
     pub(super) erased: HashSet<Hex32>,
     /// How many purges are running, and how many have finished, so that a reader notices them.

@@ -6,7 +6,7 @@ use openraft::storage::RaftLogStorageExt as _;
 use openraft::testing::log::{StoreBuilder, Suite};
 
 use super::*;
-use crate::state::applied::Applied;
+use crate::state::applied::AppliedList;
 use crate::state::state_machine::StateMachine;
 use crate::submission::pool::Pool;
 use crate::types::{Command, Payload, RaftLeaderId, TypeConfig, Vote};
@@ -48,7 +48,7 @@ pub(super) fn submission(entry: &Entry) -> comity_core::list::Submission {
 /// The state machine for a log without a purged part.
 pub(super) fn machine(federation: &Federation, log: &LogStore) -> StateMachine {
     let list = ListState::new(Arc::clone(&federation.genesis));
-    StateMachine::new(Applied::new(list, 0, log.leaves().clone(), None), log.clone(), Pool::new(2_000))
+    StateMachine::new(AppliedList::new(list, 0, log.leaves().clone(), None), log.clone(), Pool::new(2_000))
 }
 
 struct Builder;
@@ -179,7 +179,7 @@ async fn truncation_deletes_the_text() {
 #[tokio::test]
 async fn entries_leave_memory_only_once_they_are_durable() {
     let federation = Federation::new(3);
-    let mut recent = Recent::above(0);
+    let mut recent = RecentEntries::above(0);
     let large = |index| {
         let (mut submission, _) = federation.table(member("FR"), index);
         submission.public_text.as_mut().unwrap().bytes = vec![0; 256 * 1024];

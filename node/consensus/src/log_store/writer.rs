@@ -12,8 +12,8 @@ use sqlx::{Connection as _, Row as _};
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::Instant;
 
-use super::archive_rows::{self, Archived};
-use super::commands::{self, Purged};
+use super::archive_rows::{self, SegmentOnDisk};
+use super::commands::{self, PurgedLog};
 use super::compact;
 use super::leaves::Leaves;
 use super::mark::{self, AccessLogMark, WitnessedHead};
@@ -69,7 +69,7 @@ pub(super) enum Write {
     ClearStaged(Done),
     /// Installs a snapshot whose leaves from `staged_from` on were fetched, and deletes these texts.
     Install {
-        snapshot: Purged,
+        snapshot: PurgedLog,
         staged_from: u64,
         erased: Vec<Hex32>,
         done: Done,
@@ -96,7 +96,7 @@ pub(super) enum Write {
     },
     /// Records an archive, and deletes the attestations of its segment.
     Archive {
-        archived: Archived,
+        archived: SegmentOnDisk,
         done: Done,
     },
     /// Gives the free pages of the file back, after the transaction.
@@ -200,7 +200,7 @@ pub(super) struct Writer {
     state: Arc<Mutex<State>>,
     leaves: Leaves,
     /// The purged part on the disk, and the last entry that may be purged.
-    purged: Option<Purged>,
+    purged: Option<PurgedLog>,
     purge_upto: Option<LogId>,
     /// When to empty the write-ahead log, after a text was erased or the file was compacted, and how often that has failed.
     checkpoint_due: Option<Instant>,
@@ -214,7 +214,12 @@ pub(super) struct Writer {
 }
 
 impl Writer {
-    pub(super) fn new(db: SqliteConnection, state: Arc<Mutex<State>>, leaves: Leaves, purged: Option<Purged>) -> Self {
+    pub(super) fn new(
+        db: SqliteConnection,
+        state: Arc<Mutex<State>>,
+        leaves: Leaves,
+        purged: Option<PurgedLog>,
+    ) -> Self {
         let end = lock(&state).end();
         let (purge_upto, checkpoint_due, committed, failed) = (None, None, None, None);
         Self { db, state, leaves, purged, purge_upto, checkpoint_due, checkpoints_failed: 0, end, committed, failed }
@@ -337,7 +342,7 @@ impl Writer {
             }
         }
         let reached =
-            |purged: &Option<Purged>, upto: &LogId| purged.as_ref().is_some_and(|p| p.last.index >= upto.index);
+            |purged: &Option<PurgedLog>, upto: &LogId| purged.as_ref().is_some_and(|p| p.last.index >= upto.index);
         if let Some(upto) = purge_upto.take_if(|upto| !reached(&purged, upto)) {
             let step = commands::purge(&mut *db, purged.as_ref(), &upto, PURGE_MAX_ENTRIES, &self.leaves).await?;
             purged = Some(step);

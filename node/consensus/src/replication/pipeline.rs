@@ -25,7 +25,7 @@ const APART: Duration = Duration::from_millis(20);
 const UNDERWAY_MAX_BYTES: usize = 2 * 1024 * 1024;
 
 type RpcError = RPCError<TypeConfig>;
-type Answered = Result<AppendResult<TypeConfig>, RpcError>;
+type AppendAnswer = Result<AppendResult<TypeConfig>, RpcError>;
 type Call = Pin<Box<dyn Future<Output = Answer> + Send>>;
 
 /// A node that receives entries.
@@ -79,7 +79,7 @@ pub(crate) fn answers<F, S>(
     window: &mut SendWindow,
     messages: S,
     option: RPCOption,
-) -> impl Stream<Item = Answered> + Send
+) -> impl Stream<Item = AppendAnswer> + Send
 where
     F: Follower,
     S: Stream<Item = AppendRequest> + Send + Unpin + 'static,
@@ -109,7 +109,7 @@ where
     S: Stream<Item = AppendRequest> + Send + Unpin + 'static,
 {
     /// Sends messages that are due until the oldest unanswered one is answered.
-    async fn next(&mut self) -> Option<Answered> {
+    async fn next(&mut self) -> Option<AppendAnswer> {
         loop {
             let is_due = self.calls.is_empty() || Instant::now() >= self.next_at;
             let window = self.window.bytes().min(UNDERWAY_MAX_BYTES);
@@ -155,7 +155,7 @@ where
     }
 
     /// Converts an answer for openraft. `None` if openraft gets nothing.
-    fn judge(&mut self, answer: Answer) -> Option<Answered> {
+    fn judge(&mut self, answer: Answer) -> Option<AppendAnswer> {
         let Answer { asked, prev, last, bytes, underway, follows, said, took } = answer;
         self.bytes = self.bytes.saturating_sub(bytes);
         self.quickest = Some(self.quickest.map_or(took, |quickest| quickest.min(took)));

@@ -18,9 +18,9 @@ use tonic::{Request, Response, Status};
 use crate::reads::list_age::LeaderContact;
 use crate::reads::read_index::{self, ReadIndex};
 use crate::snapshots::pages::{self, Pages};
-use crate::snapshots::pull::{Pulled, Puller};
+use crate::snapshots::pull::{Puller, SnapshotProgress};
 use crate::snapshots::snapshot::Snapshot;
-use crate::state::applied::Applied;
+use crate::state::applied::AppliedList;
 use crate::state::state_machine::Raft;
 use crate::state::verify;
 use crate::submission::pool::Pool;
@@ -41,7 +41,7 @@ pub(crate) struct Inner {
     pub(crate) raft: Raft,
     pub(crate) guard: Guard,
     pub(crate) proposer: Proposer,
-    pub(crate) applied: Applied,
+    pub(crate) applied: AppliedList,
     pub(crate) pool: Pool,
     pub(crate) puller: Puller,
     pub(crate) leader_contact: LeaderContact,
@@ -387,8 +387,8 @@ impl Inner {
         // Otherwise the sender does not lead any more or this node is ahead, and openraft answers without using the data.
         if offer.vote >= vote && Some(offer.last) > committed {
             data = match puller.pull(from, &offer.data).await {
-                Ok(Pulled::All(data)) => data,
-                Ok(Pulled::SoFar(commands)) => return Ok(SnapshotAnswer::Pulling(commands)),
+                Ok(SnapshotProgress::All(data)) => data,
+                Ok(SnapshotProgress::SoFar(commands)) => return Ok(SnapshotAnswer::Pulling(commands)),
                 Err(problem) => return Err(PeerRejection::Snapshot { peer: from.member, problem }),
             };
         }

@@ -12,7 +12,7 @@ use tonic::Status;
 
 use crate::archive::segment::MissingSegment;
 use crate::log_store::LogStore;
-use crate::state::applied::Applied;
+use crate::state::applied::AppliedList;
 use crate::state::old_roots;
 use crate::transport::wire::{self, MAX_ENTRIES, PAGE_FULL_BYTES};
 use crate::validation::rejection::PeerRejection;
@@ -27,7 +27,7 @@ pub(crate) type Pages = Pin<Box<dyn Stream<Item = Result<v1::ReadCommandsRespons
 /// Streams at most `max` leaves from `first` on. The next page is read when the last one was taken.
 pub(crate) fn of(
     log: LogStore,
-    applied: &Applied,
+    applied: &AppliedList,
     first: u64,
     max: u64,
     permit: OwnedSemaphorePermit,

@@ -18,8 +18,8 @@ use tokio::task::JoinHandle;
 use crate::log_store::LogStore;
 use crate::runtime::random;
 use crate::snapshots::snapshot::SnapshotData;
-use crate::snapshots::staged::Staged;
-use crate::state::applied::Applied;
+use crate::snapshots::staged::StagedList;
+use crate::state::applied::AppliedList;
 use crate::state::id_index::{BATCH_MAX_IDS, IdIndex};
 use crate::state::verify;
 use crate::transport::peers::{CallError, Peers};
@@ -92,7 +92,7 @@ impl PullError {
 }
 
 /// The progress of a snapshot.
-pub(crate) enum Pulled {
+pub(crate) enum SnapshotProgress {
     /// All commands are here.
     All(SnapshotData),
     /// It is not finished. This many leaves are here.
@@ -104,14 +104,14 @@ pub(crate) enum Pulled {
 pub(crate) struct Puller(KnownSync<Inner>);
 
 struct Inner {
-    applied: Applied,
+    applied: AppliedList,
     log: LogStore,
     peers: Peers,
     ids: IdIndex,
     /// The cosigned state of the invitation, if the applied list had no commands at the start.
     start_state: Option<Arc<ListState>>,
     /// Fetched and replayed commands that are not installed yet. The task that fetches holds the lock.
-    staged: tokio::sync::Mutex<Option<Staged>>,
+    staged: tokio::sync::Mutex<Option<StagedList>>,
     progress: watch::Sender<u64>,
     job: Mutex<Option<Job>>,
 }
@@ -133,7 +133,7 @@ impl Drop for Job {
 
 impl Puller {
     pub(crate) fn new(
-        applied: Applied,
+        applied: AppliedList,
         log: LogStore,
         peers: Peers,
         ids: IdIndex,
@@ -146,9 +146,13 @@ impl Puller {
 
     /// Fetches the missing commands of `offered`, or starts to. Calling it again for the same snapshot continues. Another snapshot replaces
     /// it.
-    pub(crate) async fn pull(&self, from: KnownSender, offered: &SnapshotData) -> Result<Pulled, Arc<PullError>> {
+    pub(crate) async fn pull(
+        &self,
+        from: KnownSender,
+        offered: &SnapshotData,
+    ) -> Result<SnapshotProgress, Arc<PullError>> {
         if self.0.applied.read(|own| offered.is_of(own)) {
-            return Ok(Pulled::All(offered.clone()));
+            return Ok(SnapshotProgress::All(offered.clone()));
         }
         let mut ended = self.job(from, offered);
         let result = match tokio::time::timeout(WAIT, ended.wait_for(Option::is_some)).await {
@@ -158,7 +162,7 @@ impl Puller {
         };
         match result {
             Some(result) => result?,
-            None => return Ok(Pulled::SoFar(*self.0.progress.borrow())),
+            None => return Ok(SnapshotProgress::SoFar(*self.0.progress.borrow())),
         }
         let mut held = self.0.staged.lock().await;
         let staged = held.take_if(|staged| offered.is_of(&staged.list));
@@ -166,9 +170,9 @@ impl Puller {
             self.0.ids.clear_fetched().await.map_err(|error| Arc::new(PullError::Log(error)))?;
         }
         Ok(match staged {
-            Some(staged) => Pulled::All(SnapshotData { staged: Some(Arc::new(staged)), ..offered.clone() }),
+            Some(staged) => SnapshotProgress::All(SnapshotData { staged: Some(Arc::new(staged)), ..offered.clone() }),
             // Another call is installing it.
-            None => Pulled::SoFar(offered.commands),
+            None => SnapshotProgress::SoFar(offered.commands),
         })
     }
 
@@ -246,13 +250,13 @@ impl Inner {
         &self,
         from: KnownSender,
         offered: &SnapshotData,
-        held: &mut Option<Staged>,
+        held: &mut Option<StagedList>,
     ) -> Result<(), PullError> {
         let staged = match held {
             Some(staged) => staged,
             None => {
                 self.clear().await?;
-                held.insert(self.applied.read(|own| Staged::on(own, self.start_state.as_ref())))
+                held.insert(self.applied.read(|own| StagedList::on(own, self.start_state.as_ref())))
             }
         };
         if staged.start.is_some() && offered.commands < staged.from {
@@ -282,7 +286,7 @@ impl Inner {
 
     /// Asks some other nodes for the next commands, because the sender may lack old segments. Any node may send them: the root of the
     /// snapshot decides. They are chosen at random, so that one that lies is not asked every time.
-    async fn call_others(&self, sender: NodeId, offered: &SnapshotData, staged: &mut Staged) {
+    async fn call_others(&self, sender: NodeId, offered: &SnapshotData, staged: &mut StagedList) {
         let mut others: Vec<NodeId> = self.peers.others().into_iter().filter(|node| *node != sender).collect();
         others.sort_by_cached_key(|_| random::number());
         let before = staged.size();
@@ -297,7 +301,7 @@ impl Inner {
     }
 
     /// Reads the pages of one call.
-    async fn call(&self, node: NodeId, offered: &SnapshotData, staged: &mut Staged) -> Result<(), PullError> {
+    async fn call(&self, node: NodeId, offered: &SnapshotData, staged: &mut StagedList) -> Result<(), PullError> {
         let first_leaf = staged.size();
         let max = (offered.commands - first_leaf).min(CALL_MAX_LEAVES);
         let message = v1::ReadCommandsRequest { sender: Some(self.peers.own().into()), first_leaf, max };
@@ -334,7 +338,7 @@ impl Inner {
     async fn take(
         &self,
         offered: &SnapshotData,
-        staged: &mut Staged,
+        staged: &mut StagedList,
         mut commands: Vec<Command>,
     ) -> Result<(), PullError> {
         let first = staged.size();
@@ -364,7 +368,7 @@ impl Inner {
     }
 
     /// Moves ids out of memory if there are many, and gives the list what the files have about the ids of the next commands.
-    async fn recall_ids(&self, staged: &mut Staged, commands: &[Command]) -> io::Result<()> {
+    async fn recall_ids(&self, staged: &mut StagedList, commands: &[Command]) -> io::Result<()> {
         if staged.size() - staged.ids_moved_at >= BATCH_MAX_IDS {
             self.ids.move_fetched(&mut staged.list).await?;
             staged.ids_moved_at = staged.size();

@@ -8,7 +8,7 @@ use comity_core::list::ListState;
 use comity_core::values::canonical::Hex32;
 use openraft::storage::RaftSnapshotBuilder;
 
-use crate::snapshots::staged::Staged;
+use crate::snapshots::staged::StagedList;
 use crate::types::{Membership, RaftLeaderId, TypeConfig};
 
 pub(crate) type Snapshot = openraft::storage::Snapshot<RaftLeaderId, Membership, SnapshotData>;
@@ -21,7 +21,7 @@ pub(crate) struct SnapshotData {
     /// The root over these leaves.
     pub(crate) root: Hex32,
     /// The list after these commands, if this node had to fetch some.
-    pub(crate) staged: Option<Arc<Staged>>,
+    pub(crate) staged: Option<Arc<StagedList>>,
 }
 
 /// A snapshot does not continue the applied list.
@@ -47,14 +47,14 @@ impl SnapshotData {
     }
 
     /// Splits it for installing it on top of `own`: the snapshot without its list, and the fetched commands if they change the list.
-    pub(crate) fn list_on(self, own: &ListState) -> Result<(Self, Option<Staged>), NoContinuation> {
+    pub(crate) fn list_on(self, own: &ListState) -> Result<(Self, Option<StagedList>), NoContinuation> {
         let claim = Self { staged: None, ..self };
         let refused = NoContinuation { commands: claim.commands, root: claim.root, own: own.commands().size() };
         if claim.is_of(own) {
             return Ok((claim, None));
         }
         // The applied list may have grown since the commands were fetched.
-        let goes_on = |staged: &Staged| claim.is_of(&staged.list) && staged.goes_on_from(own);
+        let goes_on = |staged: &StagedList| claim.is_of(&staged.list) && staged.goes_on_from(own);
         let staged = self.staged.filter(|staged| goes_on(staged)).ok_or(refused)?;
         Ok((claim, Some(Arc::unwrap_or_clone(staged))))
     }

@@ -7,7 +7,7 @@ use comity_core::values::canonical::Hex32;
 
 /// A list that continues the applied one, replayed from fetched commands.
 #[derive(Debug, Clone)]
-pub(crate) struct Staged {
+pub(crate) struct StagedList {
     /// The first fetched leaf.
     pub(crate) from: u64,
     /// The list. Signatures and rules were checked.
@@ -22,7 +22,7 @@ pub(crate) struct Staged {
     pub(crate) ids_moved_at: u64,
 }
 
-impl Staged {
+impl StagedList {
     /// A copy of the applied list, without fetched commands. If that is empty, a copy of the invitation's state.
     ///
     /// INVARIANT: a state never comes from a leader.

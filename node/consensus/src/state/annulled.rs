@@ -12,12 +12,12 @@ use crate::log_store::LogStore;
 const WAITING_MAX: usize = 1_000;
 
 #[derive(Default)]
-pub(crate) struct Annulled {
+pub(crate) struct AnnulmentQueue {
     waiting: Mutex<Vec<(EntryId, Vec<PublicText>)>>,
     added: Notify,
 }
 
-impl Annulled {
+impl AnnulmentQueue {
     /// Call it before the texts are erased.
     pub(crate) async fn read(
         log: &LogStore,

@@ -13,7 +13,7 @@ use tokio::sync::{Notify, oneshot, watch};
 
 use crate::log_store::Leaves;
 use crate::members::roster_standing::RosterChecks;
-use crate::state::annulled::Annulled;
+use crate::state::annulled::AnnulmentQueue;
 use crate::types::{Command, Keys, LogId, NodeId, Outcome};
 
 /// How much of the log this node has applied.
@@ -34,13 +34,13 @@ impl Position {
 }
 
 /// The result of a command: accepted or refused.
-pub(crate) type Decided = Result<Accepted, Refusal>;
+pub(crate) type CommandResult = Result<Accepted, Refusal>;
 
 /// The applied list. Clones share it.
 #[derive(Clone)]
-pub(crate) struct Applied(Arc<Shared>);
+pub(crate) struct AppliedList(Arc<AppliedState>);
 
-struct Shared {
+struct AppliedState {
     genesis: Arc<Genesis>,
     list: RwLock<ListState>,
     leaves: Leaves,
@@ -49,7 +49,7 @@ struct Shared {
     waiting: Mutex<BTreeMap<Hex32, Waiters>>,
     /// Notified when a command without its text is applied, or a snapshot is installed.
     texts_due: Arc<Notify>,
-    annulled: Annulled,
+    annulled: AnnulmentQueue,
     /// Nodes without a vote that are needed until the membership leaves them out.
     needed: RwLock<BTreeSet<NodeId>>,
     /// A newer list than the applied one. Its roster is used until this node has caught up with it.
@@ -62,10 +62,10 @@ struct Shared {
 /// The callers that wait for one command.
 struct Waiters {
     command: CommandId,
-    senders: Vec<oneshot::Sender<Decided>>,
+    senders: Vec<oneshot::Sender<CommandResult>>,
 }
 
-impl Applied {
+impl AppliedList {
     /// `list` is the result of the entries below `applied`.
     pub(crate) fn new(list: ListState, applied: u64, leaves: Leaves, bootstrap: Option<Arc<ListState>>) -> Self {
         let (position, _) = watch::channel(Position::of(&list, applied));
@@ -73,7 +73,7 @@ impl Applied {
         let (waiting, texts_due, needed) = (Mutex::default(), Arc::default(), RwLock::default());
         let (kept, annulled) = Default::default();
         let roster_checks = RosterChecks::new();
-        Self(Arc::new(Shared {
+        Self(Arc::new(AppliedState {
             genesis,
             list,
             leaves,
@@ -99,7 +99,7 @@ impl Applied {
         newest > self.read(|list| list.commands().size())
     }
 
-    pub(crate) fn annulled(&self) -> &Annulled {
+    pub(crate) fn annulled(&self) -> &AnnulmentQueue {
         &self.0.annulled
     }
 
@@ -226,11 +226,11 @@ impl Applied {
     }
 
     /// Waits for the result of a command that this node has not applied yet.
-    pub(crate) fn wait_for(&self, leaf_hash: Hex32, command: CommandId) -> Waiting {
+    pub(crate) fn wait_for(&self, leaf_hash: Hex32, command: CommandId) -> CommandWaiter {
         let (sender, decided) = oneshot::channel();
         let waiters = || Waiters { command, senders: Vec::new() };
         self.waiting().entry(leaf_hash).or_insert_with(waiters).senders.push(sender);
-        Waiting { applied: self.clone(), leaf_hash, decided }
+        CommandWaiter { applied: self.clone(), leaf_hash, decided }
     }
 
     /// Whether any caller waits for a command.
@@ -342,20 +342,20 @@ impl Applied {
 }
 
 /// Waits for one command. Dropping it removes the caller from the waiting list.
-pub(crate) struct Waiting {
-    applied: Applied,
+pub(crate) struct CommandWaiter {
+    applied: AppliedList,
     leaf_hash: Hex32,
-    decided: oneshot::Receiver<Decided>,
+    decided: oneshot::Receiver<CommandResult>,
 }
 
-impl Waiting {
+impl CommandWaiter {
     /// The result. `None` if this node stops before it is known.
-    pub(crate) async fn decided(&mut self) -> Option<Decided> {
+    pub(crate) async fn decided(&mut self) -> Option<CommandResult> {
         (&mut self.decided).await.ok()
     }
 }
 
-impl Drop for Waiting {
+impl Drop for CommandWaiter {
     fn drop(&mut self) {
         self.decided.close();
         let mut waiting = self.applied.waiting();
@@ -377,7 +377,7 @@ mod tests {
     #[tokio::test]
     async fn a_dropped_wait_is_removed() {
         let list = ListState::new(Arc::clone(&Federation::new(1).genesis));
-        let applied = Applied::new(list, 0, Leaves::default(), None);
+        let applied = AppliedList::new(list, 0, Leaves::default(), None);
         let wait = || applied.wait_for(Hex32([1; 32]), command_id(1));
         let (first, second) = (wait(), wait());
         drop(first);

@@ -24,9 +24,9 @@ const DAMAGED_CODES: [i32; 2] = [11, 26];
 /// The file must be deleted and filled again.
 #[derive(Debug, thiserror::Error)]
 #[error("the index of ids: {0}")]
-pub(crate) struct Damaged(String);
+pub(crate) struct CorruptIdFile(String);
 
-impl Damaged {
+impl CorruptIdFile {
     pub(crate) fn is(error: &io::Error) -> bool {
         error.get_ref().is_some_and(|inner| inner.is::<Self>())
     }
@@ -90,7 +90,7 @@ impl IdFile {
         Ok(self.db.insert(db))
     }
 
-    /// Adds the ids up to the size `covered`, in one transaction. If the file is damaged or gone, the error is [`Damaged`].
+    /// Adds the ids up to the size `covered`, in one transaction. If the file is damaged or gone, the error is [`CorruptIdFile`].
     pub(crate) async fn add(&mut self, mut ids: Vec<UsedId>, covered: u64) -> io::Result<()> {
         if self.covered > 0 && !tokio::fs::try_exists(&self.path).await? {
             return Err(damaged("it was deleted"));
@@ -159,7 +159,7 @@ fn json_array(items: impl Iterator<Item = String>) -> String {
 }
 
 fn damaged(problem: impl std::fmt::Display) -> io::Error {
-    io::Error::new(io::ErrorKind::InvalidData, Damaged(problem.to_string()))
+    io::Error::new(io::ErrorKind::InvalidData, CorruptIdFile(problem.to_string()))
 }
 
 fn failed(error: sqlx::Error) -> io::Error {

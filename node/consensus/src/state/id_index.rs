@@ -15,7 +15,7 @@ use tokio::sync::Mutex;
 
 use crate::log_store::LogStore;
 use crate::log_store::own_commands;
-use crate::state::id_file::{Damaged, IdFile};
+use crate::state::id_file::{CorruptIdFile, IdFile};
 
 /// How many ids are collected in memory before they are written. Ids are random, so each transaction writes most pages of the file.
 pub(crate) const BATCH_MAX_IDS: u64 = 64 * SEGMENT_COMMANDS;
@@ -57,7 +57,7 @@ impl IdIndex {
         let Some(files) = self.0.as_ref().filter(|_| commands >= SEGMENT_COMMANDS) else { return Ok(()) };
         let mut file = files.applied.lock().await;
         match files.fill(&mut file, log, commands).await {
-            Err(error) if Damaged::is(&error) => files.rebuild(&mut file, log, commands, &error).await?,
+            Err(error) if CorruptIdFile::is(&error) => files.rebuild(&mut file, log, commands, &error).await?,
             filled => filled?,
         }
         files.covered.fetch_max(commands, Ordering::SeqCst);

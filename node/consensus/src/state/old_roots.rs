@@ -6,10 +6,10 @@ use comity_core::list::SEGMENT_COMMANDS;
 use comity_core::values::canonical::Hex32;
 
 use crate::log_store::LogStore;
-use crate::state::applied::Applied;
+use crate::state::applied::AppliedList;
 
 /// The root over the first `size` commands. `None` if fewer are applied.
-pub(crate) async fn root_at(log: &LogStore, applied: &Applied, size: u64) -> io::Result<Option<Hex32>> {
+pub(crate) async fn root_at(log: &LogStore, applied: &AppliedList, size: u64) -> io::Result<Option<Hex32>> {
     let number = size / SEGMENT_COMMANDS;
     let known = applied.read(|list| (list.commands().root_at(size), list.commands().segment_root(number)));
     let segment = match known {

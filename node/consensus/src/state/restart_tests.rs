@@ -8,9 +8,9 @@ use comity_core::values::canonical::Hex32;
 use openraft::storage::RaftStateMachine as _;
 
 use super::*;
-use crate::log_store::{LogOwner, Purged};
+use crate::log_store::{LogOwner, PurgedLog};
 use crate::runtime::packed_file;
-use crate::state::applied::Applied;
+use crate::state::applied::AppliedList;
 use crate::state::state_machine::StateMachine;
 use crate::submission::pool::Pool;
 use crate::types::{Command, Entry, LogId, Payload, RaftLeaderId, StoredMembership};
@@ -50,7 +50,7 @@ impl Disk {
         let log = LogStore::open(folder.path().to_owned(), owner).await.unwrap();
         log.stage(0, commands.iter().cloned().map(Command::settled).collect()).await.unwrap();
         let commands = commands.len() as u64;
-        let purged = Purged { last: log_id(commands), commands, membership: StoredMembership::default() };
+        let purged = PurgedLog { last: log_id(commands), commands, membership: StoredMembership::default() };
         log.install(purged, 0, Vec::new()).await.unwrap();
         log.close().await;
         let log = LogStore::open(folder.path().to_owned(), owner).await.unwrap();
@@ -82,7 +82,7 @@ impl Disk {
     async fn decide(&self, submission: Submission) -> Result<Accepted, Refusal> {
         let (list, states) = Box::pin(self.restart()).await;
         assert_eq!(list.accepted_at(command_id(1)), None, "an old id is not in memory");
-        let applied = Applied::new(list, ALL + 1, self.log.leaves().clone(), None);
+        let applied = AppliedList::new(list, ALL + 1, self.log.leaves().clone(), None);
         let mut machine = StateMachine::new(applied.clone(), self.log.clone(), Pool::new(2_000)).with_states(states);
         let mut waiting = applied.wait_for(merkle::leaf_hash(&submission.envelope), command_id(1));
         let entry = Entry { log_id: log_id(ALL + 1), payload: Payload::Normal(Command::settled(submission)) };

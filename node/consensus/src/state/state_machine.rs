@@ -9,11 +9,11 @@ use futures::{Stream, StreamExt as _};
 use openraft::storage::{ApplyResponder, EntryResponder, RaftStateMachine};
 use openraft::{EntryPayload, OptionalSend};
 
-use crate::log_store::{LogStore, Purged};
+use crate::log_store::{LogStore, PurgedLog};
 use crate::snapshots::snapshot::{Snapshot, SnapshotBuilder, SnapshotData};
-use crate::snapshots::staged::{Staged, erased_texts};
-use crate::state::annulled::Annulled;
-use crate::state::applied::Applied;
+use crate::snapshots::staged::{StagedList, erased_texts};
+use crate::state::annulled::AnnulmentQueue;
+use crate::state::applied::AppliedList;
 use crate::state::stored_states::StoredStates;
 use crate::state::verify;
 use crate::submission::pool::Pool;
@@ -36,7 +36,7 @@ const CHUNK_MAX_ENTRIES: usize = 128;
 
 /// The state machine that openraft uses.
 pub(crate) struct StateMachine {
-    applied: Applied,
+    applied: AppliedList,
     log: LogStore,
     pool: Pool,
     last: Option<LogId>,
@@ -50,7 +50,7 @@ pub(crate) struct StateMachine {
 
 impl StateMachine {
     /// For a list with all commands that were purged from the log when it was opened.
-    pub(crate) fn new(applied: Applied, log: LogStore, pool: Pool) -> Self {
+    pub(crate) fn new(applied: AppliedList, log: LogStore, pool: Pool) -> Self {
         let (last, membership) = match log.purged_before() {
             Some(purged) => (Some(purged.last), purged.membership.clone()),
             None => (None, StoredMembership::default()),
@@ -97,15 +97,15 @@ impl StateMachine {
         Snapshot { meta, snapshot: self.applied.read(SnapshotData::of) }
     }
 
-    async fn install_staged(&mut self, snapshot: Purged, staged: Staged) -> io::Result<()> {
-        let Staged { from, list, erased, start, due, .. } = staged;
+    async fn install_staged(&mut self, snapshot: PurgedLog, staged: StagedList) -> io::Result<()> {
+        let StagedList { from, list, erased, start, due, .. } = staged;
         let (applied, commands, needs_old_ids) = (snapshot.last.index + 1, snapshot.commands, list.needs_old_ids());
         // INVARIANT: the log has no gap before the state after it is stored. Otherwise this node could not restart.
         if let Some(start) = start {
             self.states.store(start).await?;
         }
         let published = self.applied.read(|list| list.public_log().size());
-        let annulled = Annulled::read(&self.log, list.annulled_since(published)).await?;
+        let annulled = AnnulmentQueue::read(&self.log, list.annulled_since(published)).await?;
         self.log.install(snapshot, from, erased).await?;
         self.applied.replace(list, applied);
         self.applied.annulled().add(annulled);
@@ -162,7 +162,7 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
             let erased = erased_by(&outcomes);
             if !erased.is_empty() {
                 let annulled = self.applied.read(|list| list.annulled_since(published));
-                self.applied.annulled().add(Annulled::read(&self.log, annulled).await?);
+                self.applied.annulled().add(AnnulmentQueue::read(&self.log, annulled).await?);
             }
             self.applied.tell(&commands, &outcomes);
             for digest in erased {
@@ -196,7 +196,7 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
     async fn install_snapshot(&mut self, meta: &SnapshotMeta, data: SnapshotData) -> io::Result<()> {
         let Some(last) = meta.last_log_id else { return Ok(()) };
         let (claim, staged) = self.applied.read(|own| data.list_on(own)).map_err(io::Error::other)?;
-        let snapshot = Purged { last, commands: claim.commands, membership: meta.last_membership.clone() };
+        let snapshot = PurgedLog { last, commands: claim.commands, membership: meta.last_membership.clone() };
         match staged {
             Some(staged) => Box::pin(self.install_staged(snapshot, staged)).await?,
             None => {

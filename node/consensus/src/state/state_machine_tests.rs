@@ -20,7 +20,7 @@ async fn refusals_are_reported_and_only_accepted_commands_become_leaves() {
     let owner = LogOwner { federation: federation.genesis.federation(), member: member("FR"), node: 1 };
     let log = LogStore::open(folder.path().to_owned(), owner).await.unwrap();
     let list = ListState::new(Arc::clone(&federation.genesis));
-    let applied = Applied::new(list, 0, log.leaves().clone(), None);
+    let applied = AppliedList::new(list, 0, log.leaves().clone(), None);
     let mut machine = StateMachine::new(applied.clone(), log.clone(), Pool::new(2_000));
     let (tabling, ballot) = federation.table(member("FR"), 1);
     let command = |submission| Payload::Normal(Command::settled(submission));

@@ -22,10 +22,10 @@ const RESTART_STATES: usize = 2;
 
 /// The stored states and the index of ids. Clones share them. The default has no folder and stores nothing.
 #[derive(Clone, Default)]
-pub(crate) struct StoredStates(Arc<Shared>);
+pub(crate) struct StoredStates(Arc<StoredStatesInner>);
 
 #[derive(Default)]
-struct Shared {
+struct StoredStatesInner {
     folder: Option<StateFolder>,
     ids: IdIndex,
     /// The oldest first. Damaged ones are left out as soon as they are noticed.
@@ -59,7 +59,13 @@ impl StoredStates {
         let Digests { kept, states } = digests.await??;
         let ids = IdIndex::open(folder.path(), federation).await?;
         let (stored, kept) = (watch::Sender::new(states), AtomicU64::new(kept));
-        Ok(Self(Arc::new(Shared { folder: Some(folder), ids, stored, kept, ..Shared::default() })))
+        Ok(Self(Arc::new(StoredStatesInner {
+            folder: Some(folder),
+            ids,
+            stored,
+            kept,
+            ..StoredStatesInner::default()
+        })))
     }
 
     pub(crate) fn has_folder(&self) -> bool {

@@ -45,11 +45,11 @@ pub(crate) enum Attempt {
 
 /// Where commands go.
 pub(crate) trait Leaders: Send + Sync + 'static {
-    fn submit(&self, leader: NodeId, commands: Vec<Command>) -> BoxFuture<'_, Result<v1::SubmitResponse, Failed>>;
+    fn submit(&self, leader: NodeId, commands: Vec<Command>) -> BoxFuture<'_, Result<v1::SubmitResponse, FailedCall>>;
 }
 
 /// A whole call has failed.
-pub(crate) struct Failed {
+pub(crate) struct FailedCall {
     problem: String,
 }
 
@@ -61,7 +61,7 @@ pub(crate) struct Nodes {
 }
 
 impl Leaders for Nodes {
-    fn submit(&self, leader: NodeId, commands: Vec<Command>) -> BoxFuture<'_, Result<v1::SubmitResponse, Failed>> {
+    fn submit(&self, leader: NodeId, commands: Vec<Command>) -> BoxFuture<'_, Result<v1::SubmitResponse, FailedCall>> {
         if leader == self.peers.own().node {
             Box::pin(self.propose(commands))
         } else {
@@ -71,25 +71,25 @@ impl Leaders for Nodes {
 }
 
 impl Nodes {
-    async fn propose(&self, commands: Vec<Command>) -> Result<v1::SubmitResponse, Failed> {
+    async fn propose(&self, commands: Vec<Command>) -> Result<v1::SubmitResponse, FailedCall> {
         let results = self.proposer.propose(self.member, commands).await;
-        let results = results.map_err(|busy| Failed { problem: busy.to_string() })?;
+        let results = results.map_err(|busy| FailedCall { problem: busy.to_string() })?;
         Ok(v1::SubmitResponse { results: results.into_iter().map(proposer::answer).collect(), ..Default::default() })
     }
 
-    async fn call(&self, leader: NodeId, commands: Vec<Command>) -> Result<v1::SubmitResponse, Failed> {
+    async fn call(&self, leader: NodeId, commands: Vec<Command>) -> Result<v1::SubmitResponse, FailedCall> {
         let timeout = CALL_TIMEOUT + commands.iter().map(Command::time_to_carry).sum::<Duration>();
         let commands = commands.iter().map(wire::from_command).collect();
         let message = v1::SubmitRequest { sender: Some(self.peers.own().into()), command: None, commands };
         let call = self.peers.call(leader, timeout, message, |mut client, it| async move { client.submit(it).await });
-        call.await.map_err(|error| Failed { problem: error.to_string() })
+        call.await.map_err(|error| FailedCall { problem: error.to_string() })
     }
 }
 
 /// Its task ends when it is dropped. Those who submit commands limit their number.
-pub(crate) struct Forwarder(mpsc::UnboundedSender<Waiting>);
+pub(crate) struct Forwarder(mpsc::UnboundedSender<QueuedCommand>);
 
-struct Waiting {
+struct QueuedCommand {
     leader: NodeId,
     command: Command,
     priority: Priority,
@@ -106,7 +106,7 @@ impl Forwarder {
     /// A command that has not left when this is dropped does not leave.
     pub(crate) async fn forward(&self, leader: NodeId, command: Command, priority: Priority) -> Attempt {
         let (answer, answered) = oneshot::channel();
-        self.0.send(Waiting { leader, command, priority, answer }).ok();
+        self.0.send(QueuedCommand { leader, command, priority, answer }).ok();
         answered.await.unwrap_or_else(|_| leader_changes())
     }
 }
@@ -115,7 +115,7 @@ fn leader_changes() -> Attempt {
     Attempt::Again("the leader is changing".to_owned())
 }
 
-async fn run(leaders: &dyn Leaders, mut arriving: mpsc::UnboundedReceiver<Waiting>) {
+async fn run(leaders: &dyn Leaders, mut arriving: mpsc::UnboundedReceiver<QueuedCommand>) {
     let mut line = Line::to(leaders, 0);
     let mut arrived = Vec::new();
     loop {
@@ -142,7 +142,7 @@ async fn run(leaders: &dyn Leaders, mut arriving: mpsc::UnboundedReceiver<Waitin
 struct Line<'a> {
     leaders: &'a dyn Leaders,
     leader: NodeId,
-    queue: BTreeMap<(Priority, u64), Waiting>,
+    queue: BTreeMap<(Priority, u64), QueuedCommand>,
     arrivals: u64,
     calls: FuturesUnordered<BoxFuture<'a, EndedCall>>,
     unanswered_bytes: usize,
@@ -151,8 +151,8 @@ struct Line<'a> {
 }
 
 struct EndedCall {
-    waiting: Vec<Waiting>,
-    answer: Result<v1::SubmitResponse, Failed>,
+    waiting: Vec<QueuedCommand>,
+    answer: Result<v1::SubmitResponse, FailedCall>,
     took: Duration,
     /// The unanswered bytes when it began, with its own.
     unanswered_bytes: usize,
@@ -194,7 +194,7 @@ impl<'a> Line<'a> {
     }
 
     /// Takes commands from the queue, and counts them as unanswered. The last one may exceed the window.
-    fn next_message(&mut self) -> Vec<Waiting> {
+    fn next_message(&mut self) -> Vec<QueuedCommand> {
         let full_bytes = self.window.bytes().min(self.unanswered_bytes + BATCH_MAX_BYTES);
         let mut message = Vec::new();
         while message.is_empty() || (message.len() < SUBMIT_MAX_COMMANDS && self.unanswered_bytes < full_bytes) {

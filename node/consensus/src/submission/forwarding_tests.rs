@@ -4,7 +4,7 @@ use comity_core::list::Submission;
 use futures::future::join_all;
 
 use super::*;
-use crate::submission::proposer::Proposed;
+use crate::submission::proposer::ProposalResult;
 
 const FAST: NodeId = 1;
 const SLOW: NodeId = 3;
@@ -16,7 +16,7 @@ const REFUSED: u8 = 255;
 struct Distant(Arc<Mutex<Vec<Vec<u8>>>>);
 
 impl Leaders for Distant {
-    fn submit(&self, leader: NodeId, commands: Vec<Command>) -> BoxFuture<'_, Result<v1::SubmitResponse, Failed>> {
+    fn submit(&self, leader: NodeId, commands: Vec<Command>) -> BoxFuture<'_, Result<v1::SubmitResponse, FailedCall>> {
         let marks = Vec::from_iter(commands.iter().map(|command| command.submission().envelope[0]));
         self.0.lock().unwrap().push(marks.clone());
         Box::pin(async move {
@@ -28,7 +28,7 @@ impl Leaders for Distant {
             tokio::time::sleep(Duration::from_millis(600)).await;
             let results = marks.into_iter().map(|mark| match mark {
                 REFUSED => v1::SubmitResponse::default(),
-                _ => proposer::answer(Ok(Proposed::Committed(1))),
+                _ => proposer::answer(Ok(ProposalResult::Committed(1))),
             });
             Ok(v1::SubmitResponse { results: results.collect(), wait_ms: 300, ..Default::default() })
         })

@@ -17,7 +17,7 @@ use tokio::time::Instant;
 
 use crate::replication::copy_spacing::{CROSSINGS, CopySpacing};
 use crate::runtime::random::{self, jitter};
-use crate::state::applied::Applied;
+use crate::state::applied::AppliedList;
 use crate::state::verify;
 use crate::transport::wire::{self, ANNOUNCE_MAX_COMMANDS, AppendRequest, BATCH_MAX_BYTES};
 use crate::types::{Command, Outcome};
@@ -68,18 +68,18 @@ pub(crate) enum Origin {
 /// The undecided commands. Clones share them.
 #[derive(Clone)]
 pub(crate) struct Pool {
-    held: Arc<Mutex<Held>>,
+    held: Arc<Mutex<PoolContents>>,
     resubmit_ms: u64,
 }
 
 #[derive(Default)]
-struct Held {
-    commands: BTreeMap<Hex32, Pooled>,
+struct PoolContents {
+    commands: BTreeMap<Hex32, PooledCommand>,
     by_origin: BTreeMap<Origin, BTreeMap<Rank, Hex32>>,
     arrivals: u64,
 }
 
-struct Pooled {
+struct PooledCommand {
     command: Command,
     checked: Checked,
     origin: Origin,
@@ -115,15 +115,15 @@ struct Rank {
     arrival: u64,
 }
 
-impl Held {
-    fn remove(&mut self, leaf_hash: Hex32) -> Option<Pooled> {
+impl PoolContents {
+    fn remove(&mut self, leaf_hash: Hex32) -> Option<PooledCommand> {
         let pooled = self.commands.remove(&leaf_hash)?;
         self.by_origin.entry(pooled.origin).or_default().remove(&pooled.rank);
         Some(pooled)
     }
 
     /// INVARIANT: a command takes a place of the node that sent it, whoever its author is, and displaces no other node's.
-    fn insert(&mut self, pooled: Pooled) {
+    fn insert(&mut self, pooled: PooledCommand) {
         let places = if pooled.origin == Origin::Own { MAX_OWN } else { MAX_OF_MEMBER };
         let of_origin = self.by_origin.entry(pooled.origin).or_default();
         of_origin.insert(pooled.rank, pooled.checked.leaf_hash());
@@ -143,7 +143,7 @@ impl Held {
             && ![Origin::Own, origin].contains(&pooled.origin)
             && let Some(pooled) = self.remove(leaf_hash)
         {
-            self.insert(Pooled { origin, placed: None, ..pooled });
+            self.insert(PooledCommand { origin, placed: None, ..pooled });
         }
         true
     }
@@ -168,7 +168,7 @@ impl Held {
     }
 }
 
-impl Pooled {
+impl PooledCommand {
     /// Whether it has had a place for so long.
     fn has_waited(&self, time: Duration, now: Instant) -> bool {
         let since = if self.origin == Origin::Own { self.placed } else { Some(self.since) };
@@ -181,12 +181,12 @@ impl Pool {
         Self { held: Arc::default(), resubmit_ms }
     }
 
-    fn held(&self) -> MutexGuard<'_, Held> {
+    fn held(&self) -> MutexGuard<'_, PoolContents> {
         self.held.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Keeps a checked command, unless it is decided already, or all places of its origin have more urgent ones.
-    pub(crate) fn add(&self, command: Command, applied: &Applied, origin: Origin) {
+    pub(crate) fn add(&self, command: Command, applied: &AppliedList, origin: Origin) {
         // Only valid commands are kept. The result of the check is remembered.
         let Ok(checked) = command.check(&applied.keys()).cloned() else { return };
         let leaf_hash = checked.leaf_hash();
@@ -201,7 +201,7 @@ impl Pool {
         }
         held.arrivals += 1;
         let rank = Rank { can_wait: !is_urgent(checked.command()), deadline, arrival: held.arrivals };
-        held.insert(Pooled {
+        held.insert(PooledCommand {
             delay_ms: self.resubmit_ms.saturating_mul(2),
             forwarded: CopySpacing::new(command.time_to_carry()),
             fetched: CopySpacing::new(command.time_to_carry()),
@@ -260,7 +260,8 @@ impl Pool {
     /// Drops the commands with these ids that were submitted here.
     pub(crate) fn drop_own(&self, ids: &BTreeSet<CommandId>) {
         let mut held = self.held();
-        let is_wanted = |pooled: &&Pooled| pooled.origin == Origin::Own && ids.contains(&pooled.checked.command().id());
+        let is_wanted =
+            |pooled: &&PooledCommand| pooled.origin == Origin::Own && ids.contains(&pooled.checked.command().id());
         let found: Vec<Hex32> = held.commands.values().filter(is_wanted).map(|it| it.checked.leaf_hash()).collect();
         for leaf_hash in found {
             held.remove(leaf_hash);
@@ -268,11 +269,11 @@ impl Pool {
     }
 
     /// Drops commands that a snapshot contained, and those that are too old.
-    pub(crate) fn sweep(&self, applied: &Applied) {
+    pub(crate) fn sweep(&self, applied: &AppliedList) {
         let end = applied.position().borrow().applied;
         let mut held = self.held();
         let gone: Vec<Hex32> = applied.read(|list| {
-            let is_gone = |pooled: &Pooled| {
+            let is_gone = |pooled: &PooledCommand| {
                 pooled.since_entry.saturating_add(MAX_AGE_ENTRIES) < end
                     || list.accepted_at(pooled.checked.command().id()).is_some()
             };
@@ -306,7 +307,7 @@ impl Pool {
         &self,
         commands: Vec<v1::RaftCommand>,
         from: MemberId,
-        applied: &Applied,
+        applied: &AppliedList,
     ) -> Result<(), PeerRejection> {
         let mut commands = wire::announced(commands)?;
         commands.retain(|command| !self.held().has(command.leaf_hash(), Origin::Announced(from)));
@@ -382,7 +383,7 @@ impl Pool {
 
     /// The commands that are not decided.
     pub(crate) fn pending(&self) -> Vec<PendingCommand> {
-        let pending = |pooled: &Pooled| PendingCommand {
+        let pending = |pooled: &PooledCommand| PendingCommand {
             submission: pooled.command.submission().clone(),
             checked: pooled.checked.clone(),
         };

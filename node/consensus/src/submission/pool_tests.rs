@@ -6,8 +6,8 @@ use comity_core::testing::{Federation, member};
 use super::*;
 use crate::log_store::Leaves;
 
-fn applied(list: ListState) -> Applied {
-    Applied::new(list, 0, Leaves::default(), None)
+fn applied(list: ListState) -> AppliedList {
+    AppliedList::new(list, 0, Leaves::default(), None)
 }
 
 fn sent_by(code: &str) -> Origin {
@@ -144,7 +144,7 @@ async fn the_pool_keeps_only_new_checked_and_recent_commands() {
     assert!(!pool.is_empty());
     // Many entries were added without it.
     let end = MAX_AGE_ENTRIES + 1;
-    let later = Applied::new(ListState::new(Arc::clone(&federation.genesis)), end, Leaves::default(), None);
+    let later = AppliedList::new(ListState::new(Arc::clone(&federation.genesis)), end, Leaves::default(), None);
     pool.sweep(&later);
     assert!(pool.is_empty());
 }

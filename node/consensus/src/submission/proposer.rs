@@ -13,7 +13,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::time::{Instant, timeout_at};
 
 use crate::replication::copy_spacing::CROSSINGS;
-use crate::state::applied::Applied;
+use crate::state::applied::AppliedList;
 use crate::state::state_machine::Raft;
 use crate::state::verify;
 use crate::submission::proposals::Proposals;
@@ -27,7 +27,7 @@ pub(crate) const PROPOSE_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The result of a proposal.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Proposed {
+pub(crate) enum ProposalResult {
     /// It is committed at this index, or was accepted before it.
     Committed(u64),
     /// Another node leads, if the leader is known.
@@ -35,18 +35,18 @@ pub(crate) enum Proposed {
 }
 
 /// The error says why Raft has stopped.
-type Written = Result<Proposed, String>;
+type RaftWriteResult = Result<ProposalResult, String>;
 
 #[derive(Clone)]
 pub(crate) struct Proposer {
     raft: Raft,
-    applied: Applied,
+    applied: AppliedList,
     permits: Arc<Mutex<BTreeMap<MemberId, Arc<Semaphore>>>>,
-    underway: Proposals<Written>,
+    underway: Proposals<RaftWriteResult>,
 }
 
 impl Proposer {
-    pub(crate) fn new(raft: Raft, applied: Applied) -> Self {
+    pub(crate) fn new(raft: Raft, applied: AppliedList) -> Self {
         Self { raft, applied, permits: Arc::default(), underway: Proposals::new() }
     }
 
@@ -55,7 +55,7 @@ impl Proposer {
         &self,
         from: MemberId,
         commands: Vec<Command>,
-    ) -> Result<Vec<Result<Proposed, PeerRejection>>, PeerRejection> {
+    ) -> Result<Vec<Result<ProposalResult, PeerRejection>>, PeerRejection> {
         let permits = self.permits(from, commands.len())?;
         let keys = self.applied.keys();
         verify::all(&keys, commands.iter()).await;
@@ -91,27 +91,32 @@ impl Proposer {
     }
 
     /// `None` if the command needs an entry.
-    fn known_result(&self, from: MemberId, command: &Command, keys: &Keys) -> Result<Option<Proposed>, PeerRejection> {
+    fn known_result(
+        &self,
+        from: MemberId,
+        command: &Command,
+        keys: &Keys,
+    ) -> Result<Option<ProposalResult>, PeerRejection> {
         // INVARIANT: nothing is proposed that followers would reject.
         let checked = command.check(keys).map_err(|refusal| PeerRejection::Refused(refusal.clone()))?;
         self.applied.ensure_rules_know(command).map_err(PeerRejection::Refused)?;
         // Each node that is behind resubmits the others' commands, and another entry would put it further behind. The
         // author's node may need one to recall an old id, and an entry with a text can supply a missing one.
         let is_needless = from != checked.command().member() && !command.has_text() && self.applied.holds(checked);
-        Ok(is_needless.then(|| Proposed::Committed(self.applied.position().borrow().applied.saturating_sub(1))))
+        Ok(is_needless.then(|| ProposalResult::Committed(self.applied.position().borrow().applied.saturating_sub(1))))
     }
 }
 
-async fn write(raft: Raft, commands: Vec<Command>, _permits: OwnedSemaphorePermit) -> Vec<Written> {
+async fn write(raft: Raft, commands: Vec<Command>, _permits: OwnedSemaphorePermit) -> Vec<RaftWriteResult> {
     let count = commands.len();
     let results = match raft.client_write_many(commands, WriteOption::default()).await {
         Ok(results) => results,
         Err(fatal) => return vec![Err(fatal.to_string()); count],
     };
     let written = results.map(|result| match result {
-        Ok(Ok(response)) => Ok(Proposed::Committed(response.log_id.index)),
+        Ok(Ok(response)) => Ok(ProposalResult::Committed(response.log_id.index)),
         Ok(Err(ClientWriteError::ForwardToLeader(forward) | ClientWriteError::LogEntryDiscarded(forward))) => {
-            Ok(Proposed::NotLeader(forward.leader_id))
+            Ok(ProposalResult::NotLeader(forward.leader_id))
         }
         // The other errors are about memberships and conditions, which are not used here.
         Ok(Err(other)) => Err(other.to_string()),
@@ -121,11 +126,11 @@ async fn write(raft: Raft, commands: Vec<Command>, _permits: OwnedSemaphorePermi
 }
 
 /// What the sender of one command is told.
-pub(crate) fn answer(proposed: Result<Proposed, PeerRejection>) -> v1::SubmitResponse {
+pub(crate) fn answer(proposed: Result<ProposalResult, PeerRejection>) -> v1::SubmitResponse {
     use v1::submit_response::Result as Answer;
     let result = match proposed {
-        Ok(Proposed::Committed(log_index)) => Answer::Committed(v1::SubmitCommitted { log_index }),
-        Ok(Proposed::NotLeader(leader)) => {
+        Ok(ProposalResult::Committed(log_index)) => Answer::Committed(v1::SubmitCommitted { log_index }),
+        Ok(ProposalResult::NotLeader(leader)) => {
             Answer::NotLeader(v1::SubmitNotLeader { leader_node_id: leader.unwrap_or_default() })
         }
         Err(rejection) => {

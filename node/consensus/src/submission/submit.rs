@@ -10,7 +10,7 @@ use crate::reads::read::Observes;
 use crate::reads::unheard::Unheard;
 use crate::runtime::boxed::boxed;
 use crate::runtime::random::jitter;
-use crate::state::applied::Waiting;
+use crate::state::applied::CommandWaiter;
 use crate::state::verify;
 use crate::submission::forwarding::{Attempt, Priority};
 use crate::submission::pool::{Origin, is_urgent};
@@ -120,7 +120,7 @@ impl Inner {
         &self,
         command: Command,
         priority: Priority,
-        waiting: &mut Waiting,
+        waiting: &mut CommandWaiter,
         problem: &mut String,
     ) -> Result<Accepted, SubmitError> {
         let mut delay_ms = RETRY_MIN_MS;

@@ -62,12 +62,12 @@ impl SendWindow {
 }
 
 /// Counts a request as unanswered until it is dropped.
-pub(crate) struct Unanswered<'a> {
+pub(crate) struct InFlightRequest<'a> {
     total: &'a AtomicUsize,
     bytes: usize,
 }
 
-impl<'a> Unanswered<'a> {
+impl<'a> InFlightRequest<'a> {
     pub(crate) fn new(total: &'a AtomicUsize, bytes: usize) -> Self {
         total.fetch_add(bytes, Ordering::Relaxed);
         Self { total, bytes }
@@ -79,7 +79,7 @@ impl<'a> Unanswered<'a> {
     }
 }
 
-impl Drop for Unanswered<'_> {
+impl Drop for InFlightRequest<'_> {
     fn drop(&mut self) {
         self.total.fetch_sub(self.bytes, Ordering::Relaxed);
     }

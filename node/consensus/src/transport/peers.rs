@@ -25,7 +25,7 @@ use tonic_types::StatusExt as _;
 
 use crate::reads::unheard::Unheard;
 use crate::runtime::random::jitter;
-use crate::transport::bandwidth::Unanswered;
+use crate::transport::bandwidth::InFlightRequest;
 use crate::transport::route::{Detour, RelayCandidate, RelayCandidates, Route, SharedDetour};
 use crate::transport::watched_line::{PING_INTERVAL, PING_TIMEOUT};
 use crate::transport::wire::{AppendResponse, InvalidMessage, MESSAGE_MAX_BYTES, Sender};
@@ -357,7 +357,7 @@ impl Peers {
         let client = ConsensusServiceClient::new(peer.channel.clone())
             .max_decoding_message_size(MESSAGE_MAX_BYTES)
             .max_encoding_message_size(MESSAGE_MAX_BYTES);
-        let unanswered = Unanswered::new(&peer.unanswered_bytes, message.encoded_len());
+        let unanswered = InFlightRequest::new(&peer.unanswered_bytes, message.encoded_len());
         let timeout = timeout + unanswered.time_to_arrive();
         let answer = self.dial.answer(timeout, Request::new(message), |request| call(client, request));
         match tokio::time::timeout(timeout, answer).await {

@@ -14,7 +14,7 @@ use openraft::EntryPayload;
 
 use crate::log_store::LogStore;
 use crate::members::membership;
-use crate::state::applied::Applied;
+use crate::state::applied::AppliedList;
 use crate::state::verify;
 use crate::transport::sender::KnownSender;
 use crate::transport::wire::{AppendRequest, Sender, SnapshotOffer, TransferRequest, VoteRequest};
@@ -35,7 +35,7 @@ pub(crate) struct Guard {
     pub(crate) own: Sender,
     pub(crate) own_member: MemberId,
     pub(crate) log: LogStore,
-    pub(crate) applied: Applied,
+    pub(crate) applied: AppliedList,
 }
 
 impl Guard {

@@ -12,7 +12,7 @@ pub(super) const KEPT_ROOTS: u32 = 1_024;
 const FREE_PAGES_MAX: i64 = 256;
 
 /// Whether a root may be signed.
-pub(super) enum Recorded {
+pub(super) enum SigningPermission {
     New,
     Same,
     /// This root of the same size was signed before.
@@ -22,7 +22,7 @@ pub(super) enum Recorded {
 }
 
 /// Records a root, unless there is one of its size. To be called in a transaction.
-pub(super) async fn record(db: &mut SqliteConnection, head: &Checkpoint) -> Result<Recorded, sqlx::Error> {
+pub(super) async fn record(db: &mut SqliteConnection, head: &Checkpoint) -> Result<SigningPermission, sqlx::Error> {
     let size = i64::try_from(head.size).unwrap_or(i64::MAX);
     let known = sqlx::query(
         "SELECT (SELECT root FROM signed WHERE origin = $1 AND size = $2), (SELECT below FROM pruned WHERE origin = $1)",
@@ -30,13 +30,13 @@ pub(super) async fn record(db: &mut SqliteConnection, head: &Checkpoint) -> Resu
     let known = known.bind(&head.origin).bind(size).fetch_one(&mut *db).await?;
     let (signed, below): (Option<Vec<u8>>, Option<i64>) = (known.try_get(0)?, known.try_get(1)?);
     Ok(match signed {
-        _ if below.is_some_and(|below| size < below) => Recorded::Pruned,
-        Some(signed) if signed == head.root.0 => Recorded::Same,
-        Some(signed) => Recorded::Other(Hex32(signed.try_into().unwrap_or_default())),
+        _ if below.is_some_and(|below| size < below) => SigningPermission::Pruned,
+        Some(signed) if signed == head.root.0 => SigningPermission::Same,
+        Some(signed) => SigningPermission::Other(Hex32(signed.try_into().unwrap_or_default())),
         None => {
             let insert = sqlx::query("INSERT INTO signed (origin, size, root) VALUES ($1, $2, $3)");
             insert.bind(&head.origin).bind(size).bind(head.root.0.as_slice()).execute(&mut *db).await?;
-            Recorded::New
+            SigningPermission::New
         }
     })
 }
