@@ -21,7 +21,7 @@ use crate::messages::problem::Problem;
 use crate::server::guard::CheckedRequest;
 use crate::server::request_context::{REQUEST_ID, TOKEN};
 use crate::server::secrets::FormOf;
-use crate::server::shared::Shared;
+use crate::server::shared::ConsoleState;
 use crate::tour::tour_stops::{Arrival, BankResult, Detour, Scene, TourRequest};
 
 texts! { struct Words {
@@ -85,7 +85,10 @@ struct BankPage<'a> {
     entries: String,
 }
 
-pub(crate) async fn show(State(shared): State<Arc<Shared>>, Extension(asked): Extension<CheckedRequest>) -> Response {
+pub(crate) async fn show(
+    State(shared): State<Arc<ConsoleState>>,
+    Extension(asked): Extension<CheckedRequest>,
+) -> Response {
     let person = asked.session.as_ref().and_then(|session| shared.person(session.person.as_deref()?));
     let frame = Frame::of(&shared, &asked, person);
     let Some(tour) = shared.tour.get() else { return frame.problem(&Problem::Missing, None) };
@@ -124,7 +127,10 @@ pub(crate) async fn show(State(shared): State<Arc<Shared>>, Extension(asked): Ex
 }
 
 /// Goes to the scene in the form. Without one, the tour ends.
-pub(crate) async fn go_on(State(shared): State<Arc<Shared>>, Extension(asked): Extension<CheckedRequest>) -> Response {
+pub(crate) async fn go_on(
+    State(shared): State<Arc<ConsoleState>>,
+    Extension(asked): Extension<CheckedRequest>,
+) -> Response {
     let back = Redirect::to(TOUR).into_response();
     let Some(session) = &asked.session else { return back };
     let Some(form) = &asked.form else { return back };
@@ -147,7 +153,10 @@ pub(crate) async fn go_on(State(shared): State<Arc<Shared>>, Extension(asked): E
     there
 }
 
-pub(crate) async fn bank(State(shared): State<Arc<Shared>>, Extension(asked): Extension<CheckedRequest>) -> Response {
+pub(crate) async fn bank(
+    State(shared): State<Arc<ConsoleState>>,
+    Extension(asked): Extension<CheckedRequest>,
+) -> Response {
     let frame = Frame::of(&shared, &asked, None);
     let Some(tour) = shared.tour.get() else { return frame.problem(&Problem::Missing, None) };
     let words = Words::of(asked.language);

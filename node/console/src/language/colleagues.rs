@@ -5,9 +5,9 @@ use comity_core::{Role, SpiffeId};
 
 use crate::server::person::Person;
 use crate::server::request_context::RequestContext;
-use crate::server::shared::Shared;
+use crate::server::shared::ConsoleState;
 
-impl Shared {
+impl ConsoleState {
     /// The names of a person's colleagues, for pages that nobody in particular visits. There are none while their node is down.
     pub(crate) async fn display_names(&self, person: &Person) -> DisplayNames {
         match self.connections.of(person).await {

@@ -19,7 +19,7 @@ use crate::server::guard::CheckedRequest;
 use crate::server::person::Person;
 use crate::server::request_context::{RequestContext, is_within};
 use crate::server::secrets::FormOf;
-use crate::server::shared::Shared;
+use crate::server::shared::ConsoleState;
 use crate::tour::tour_bar::Bar;
 use crate::tour::tour_stops::Arrival;
 
@@ -81,7 +81,7 @@ struct Who {
 /// The data for the header of every page.
 pub(crate) struct Frame {
     language: Language,
-    shared: Arc<Shared>,
+    shared: Arc<ConsoleState>,
     person: Option<Person>,
     path: String,
     /// The path with the values after `?`.
@@ -165,7 +165,7 @@ struct Page<'a> {
 }
 
 impl Frame {
-    pub(crate) fn of(shared: &Arc<Shared>, asked: &CheckedRequest, person: Option<&Person>) -> Self {
+    pub(crate) fn of(shared: &Arc<ConsoleState>, asked: &CheckedRequest, person: Option<&Person>) -> Self {
         let arrival = asked.session.as_ref().and_then(|session| session.arrival.clone());
         Self {
             arrival: arrival.filter(|arrival| arrival.person.as_ref() == person.map(|person| &person.id)),

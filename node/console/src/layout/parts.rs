@@ -24,7 +24,7 @@ pub(crate) use self::actions::Actions;
 pub(crate) use self::caution::Caution;
 pub(crate) use self::change::{Change, Row};
 pub(crate) use self::complete_form::{CompleteForm, FormPage};
-pub(crate) use self::confirm::{Confirm, Preferred};
+pub(crate) use self::confirm::{AlternativeSubmit, Confirm};
 pub(crate) use self::field::{Choice, Choices, Field, field_id};
 pub(crate) use self::form::Form;
 pub(crate) use self::listing::Listing;

@@ -32,9 +32,9 @@ const NEWEST_MAX: usize = 50;
 const ENDED_SHOWN: SignedDuration = SignedDuration::from_hours(7 * 24);
 
 #[derive(Default)]
-pub(super) struct Asked(Vec<Approval>);
+pub(super) struct PendingRequests(Vec<Approval>);
 
-impl Asked {
+impl PendingRequests {
     /// The ministry's pending approvals, and an operator's own unsuccessful ones. Those that were requested again are left out,
     /// except sets.
     pub(super) async fn of_person(visit: &RequestContext) -> Result<Self, Problem> {
@@ -126,7 +126,7 @@ const fn is_unsuccessful(state: ApprovalState) -> bool {
 }
 
 impl PageContent {
-    async fn with_links_to(mut self, visit: &RequestContext, asked: Asked) -> Self {
+    async fn with_links_to(mut self, visit: &RequestContext, asked: PendingRequests) -> Self {
         for (approval, link) in asked.0.iter().zip(asked.links(visit).await) {
             match approval.has_lapsed() {
                 true => self.lapsed.push(link.note(cause_of_lapse(visit.language, approval))),
@@ -153,7 +153,7 @@ impl PageContent {
         if !may_see {
             return Ok(self);
         }
-        let asked = Asked::pending(visit, Some(about)).await?;
+        let asked = PendingRequests::pending(visit, Some(about)).await?;
         Ok(self.with_links_to(visit, asked).await)
     }
 
@@ -166,7 +166,7 @@ impl PageContent {
         if !matches!(visit.person.role, Role::Policy | Role::Approver) {
             return Ok(self);
         }
-        let mut asked = Asked::pending(visit, None).await?;
+        let mut asked = PendingRequests::pending(visit, None).await?;
         asked.0.retain(|approval| policy_parties(approval).iter().any(|party| parties.contains(party)));
         Ok(self.with_links_to(visit, asked).await)
     }

@@ -19,7 +19,7 @@ use futures::future::OptionFuture;
 use futures::{join, try_join};
 
 use self::file::CaseFile;
-use self::open::Open;
+use self::open::OpenItems;
 use self::today::Today;
 use super::case_part::CasePart;
 use super::proposals::show::Setting;
@@ -91,7 +91,7 @@ struct Summary {
     stages: Option<Stages>,
     gist: Option<(String, String)>,
     today: Today,
-    open: Open,
+    open: OpenItems,
     actions: Actions,
     events: Vec<Event>,
     ballots: Table,
@@ -204,7 +204,7 @@ async fn show(visit: &RequestContext, file: Box<CaseFile>) -> Result<PageContent
     }
     let (today, shares) = try_join!(Box::pin(Today::read(visit, &file)), Box::pin(timeline::shares(visit, &file)))?;
     page.marking = page.marking.and(&HighestMarking::of_approvals(&shares));
-    let open = Box::pin(Open::of(visit, &file, found.as_ref())).await?;
+    let open = Box::pin(OpenItems::of(visit, &file, found.as_ref())).await?;
     for (_, links) in &mut actions {
         links.retain(|link| open.button().is_none_or(|main| main.to != link.to));
     }
@@ -223,7 +223,7 @@ async fn show(visit: &RequestContext, file: Box<CaseFile>) -> Result<PageContent
     page.content.insert_str(0, &summary.render()?);
     page.content.push_str(&Tables { tables: tables::of(visit, &file) }.render()?);
     if !file.reviews.is_empty() {
-        page.content.push_str(&review_reasons::Shown::new(visit, &file.reviews, true).render()?);
+        page.content.push_str(&review_reasons::ReviewReasonsPart::new(visit, &file.reviews, true).render()?);
     }
     page.marking = page.marking.and(&marking);
     let number = file.entry.as_ref().map(|entry| entry.id.to_string());

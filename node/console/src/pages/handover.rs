@@ -8,7 +8,7 @@ use comity_core::records::document::CustodyEvent;
 use comity_core::values::timestamp::Timestamp;
 use jiff::civil::Time;
 
-use super::editor::reader::Reader;
+use super::editor::reader::FormReader;
 use super::record_page::own_evidence;
 use crate::approvals::signatures;
 use crate::language::texts::{fill, texts};
@@ -107,7 +107,7 @@ async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
 async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     let words = Words::of(visit.language);
     let (record, evidence) = own_evidence(visit).await?;
-    let mut reader = Reader::new(visit.language, visit.typed.clone());
+    let mut reader = FormReader::new(visit.language, visit.typed.clone());
     let (from, to) = (reader.required("from", words.no_from), reader.required("to", words.no_to));
     let at = instant(&mut reader, evidence.custody.last().map(|event| event.at));
     reader.check()?;
@@ -128,7 +128,7 @@ async fn send(visit: &RequestContext) -> Result<Done, Problem> {
 }
 
 /// The typed day and time, in the zone in which pages show times. `None` after an error.
-fn instant(reader: &mut Reader, last: Option<Timestamp>) -> Option<Timestamp> {
+fn instant(reader: &mut FormReader, last: Option<Timestamp>) -> Option<Timestamp> {
     let (language, words) = (reader.language, Words::of(reader.language));
     let day = language.read_day(reader.typed.get("at")).map_err(|why| reader.wrong("at", why));
     let time = reader.typed.get("time").replace(' ', "").replace(['h', '.'], ":");

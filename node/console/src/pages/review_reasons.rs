@@ -69,7 +69,7 @@ const UNFOLDED_MAX: usize = 3;
 /// The reasons of some reviews: `review_reasons.html`.
 #[derive(Template)]
 #[template(path = "review_reasons.html")]
-pub(super) struct Shown {
+pub(super) struct ReviewReasonsPart {
     words: &'static Words,
     /// Whether they are the history of a case, which is folded.
     is_history: bool,
@@ -86,7 +86,7 @@ struct Review {
     erase: Option<Cell>,
 }
 
-impl Shown {
+impl ReviewReasonsPart {
     /// The reasons of the review that an approval requests. `None` if it is no review.
     pub(super) async fn of_approval(visit: &RequestContext, approval: &Approval) -> Result<Option<Self>, Problem> {
         if approval.kind != Some(ApprovalKind::Review) {

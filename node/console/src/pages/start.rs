@@ -6,7 +6,7 @@ use comity_core::messages::rpc::Rpc;
 use comity_core::messages::warning::Warning;
 use futures::future::join4;
 
-use super::asked::Asked;
+use super::asked::PendingRequests;
 use super::news::Headlines;
 use super::partners::confirm::Unconfirmed;
 use super::tasks::{self, TaskTable};
@@ -57,14 +57,14 @@ async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (status, news, asked, found) = join4(
         NodeStatus::get(visit.node()),
         Box::pin(Headlines::latest(visit)),
-        Box::pin(Asked::of_person(visit)),
+        Box::pin(PendingRequests::of_person(visit)),
         Box::pin(tasks::read(visit, &TaskFilter::default())),
     )
     .await;
     let (status, mut problems) = (status?, Vec::new());
     let asked = asked.unwrap_or_else(|problem| {
         problems.push(problem.explain(language).join(" "));
-        Asked::default()
+        PendingRequests::default()
     });
     let news = news.unwrap_or_else(|problem| {
         problems.push(problem.explain(language).join(" "));

@@ -11,7 +11,7 @@ use crate::server::person::Person;
 
 /// The node adds one to the extensions of each request. Nothing that a browser sends can make one.
 #[derive(Debug, Clone)]
-pub struct Admission(pub(crate) Result<Admitted, NotAdmitted>);
+pub struct Admission(pub(crate) Result<AdmittedPerson, NotAdmitted>);
 
 /// Why a browser's certificate is refused.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -38,7 +38,7 @@ pub enum NotAdmitted {
 }
 
 #[derive(Clone)]
-pub(crate) struct Admitted {
+pub(crate) struct AdmittedPerson {
     pub(crate) person: Person,
     pub(crate) node: Arc<Node>,
     /// The same for all requests of one person with one certificate. It is no secret, and admits nobody.
@@ -54,7 +54,7 @@ impl Admission {
         let (id, role, name) = (caller.to_string(), caller.role(), caller.name().to_owned());
         let session_id = format!("{} {id}", hex::encode(certificate_sha256));
         let person = Person { id, member: node.member(), role, name, context: Context::default(), state_folder: None };
-        Self(Ok(Admitted { person, node: Arc::new(node), session_id, other_roles }))
+        Self(Ok(AdmittedPerson { person, node: Arc::new(node), session_id, other_roles }))
     }
 
     /// The browser gets a page with the reason.
@@ -63,7 +63,7 @@ impl Admission {
     }
 }
 
-impl fmt::Debug for Admitted {
+impl fmt::Debug for AdmittedPerson {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Admitted").field("person", &self.person.id).finish_non_exhaustive()
     }

@@ -21,7 +21,7 @@ use crate::server::guard::CheckedRequest;
 use crate::server::person::Person;
 use crate::server::refused_page;
 use crate::server::request_context::{REQUEST_ID, RequestContext};
-use crate::server::shared::Shared;
+use crate::server::shared::ConsoleState;
 use crate::server::sign_in::Session;
 
 /// The field with which a form is sent only to be shown again in another language.
@@ -30,7 +30,7 @@ const SWITCH_LANGUAGE: &str = "switch_language";
 /// Answers one request for a page, with or without a form.
 pub(crate) async fn answer(
     page: &'static Page,
-    shared: Arc<Shared>,
+    shared: Arc<ConsoleState>,
     asked: CheckedRequest,
     ids: HashMap<String, String>,
 ) -> Response {
@@ -59,7 +59,7 @@ pub(crate) async fn answer(
 
 async fn send_and_show(
     page: &'static Page,
-    shared: Arc<Shared>,
+    shared: Arc<ConsoleState>,
     asked: CheckedRequest,
     ids: HashMap<String, String>,
     is_sent: bool,
@@ -102,7 +102,7 @@ async fn send_and_show(
 }
 
 /// The session and the person. `None` if no person of the demonstration was chosen yet.
-fn who(shared: &Shared, asked: &CheckedRequest) -> Option<(Session, Person)> {
+fn who(shared: &ConsoleState, asked: &CheckedRequest) -> Option<(Session, Person)> {
     let session = asked.session.clone()?;
     let person = match &asked.admitted {
         Some(admitted) => admitted.person.clone(),
@@ -111,7 +111,7 @@ fn who(shared: &Shared, asked: &CheckedRequest) -> Option<(Session, Person)> {
     Some((session, person))
 }
 
-async fn connection(shared: &Shared, asked: &CheckedRequest, person: &Person) -> Result<Arc<Node>, Problem> {
+async fn connection(shared: &ConsoleState, asked: &CheckedRequest, person: &Person) -> Result<Arc<Node>, Problem> {
     let node = match &asked.admitted {
         Some(admitted) => Arc::clone(&admitted.node),
         None => shared.connections.of(person).await?,
@@ -121,7 +121,7 @@ async fn connection(shared: &Shared, asked: &CheckedRequest, person: &Person) ->
 }
 
 fn visit(
-    shared: Arc<Shared>,
+    shared: Arc<ConsoleState>,
     asked: CheckedRequest,
     session: Session,
     person: Person,
@@ -186,7 +186,7 @@ fn saved(file: File) -> Response {
 }
 
 /// The answer for an unknown address.
-pub(crate) fn missing(shared: &Arc<Shared>, asked: &CheckedRequest) -> Response {
+pub(crate) fn missing(shared: &Arc<ConsoleState>, asked: &CheckedRequest) -> Response {
     let person = who(shared, asked).map(|(_, person)| person);
     Frame::of(shared, asked, person.as_ref()).problem(&Problem::Missing, None)
 }

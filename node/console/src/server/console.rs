@@ -12,14 +12,14 @@ use tokio::sync::mpsc;
 use crate::server::link_file::Link;
 use crate::server::own_user::OwnUserListener;
 use crate::server::person::Person;
-use crate::server::shared::{Mode, Shared};
+use crate::server::shared::{ConsoleState, Mode};
 use crate::server::{guard, routes};
 use crate::tour::tour_stops::Tour;
 
 /// Pages on this machine's loopback address.
 pub struct Console {
     listener: TcpListener,
-    shared: Arc<Shared>,
+    shared: Arc<ConsoleState>,
 }
 
 /// What a person can choose for their own console.
@@ -42,7 +42,7 @@ impl Console {
     pub async fn for_one(person: Person, settings: ConsoleSettings) -> io::Result<(Self, Links)> {
         let (links, receiver) = mpsc::channel(1);
         let (listener, port) = listen(settings.port).await?;
-        let shared = Arc::new(Shared::new(Mode::Personal { port, links }, vec![person], settings.emblem)?);
+        let shared = Arc::new(ConsoleState::new(Mode::Personal { port, links }, vec![person], settings.emblem)?);
         routes::write_link(Arc::clone(&shared)).await?;
         Ok((Self { listener, shared }, receiver))
     }
@@ -54,7 +54,7 @@ impl Console {
     /// There is no free port, or no random bytes.
     pub async fn for_demonstration(people: Vec<Person>) -> io::Result<(Self, String)> {
         let (listener, port) = listen(0).await?;
-        let shared = Arc::new(Shared::new(Mode::Demonstration { port }, people, Emblem::default())?);
+        let shared = Arc::new(ConsoleState::new(Mode::Demonstration { port }, people, Emblem::default())?);
         let link = shared.link_to(&shared.sign_in.permanent_link(&shared.secrets));
         Ok((Self { listener, shared }, link))
     }
@@ -67,7 +67,7 @@ impl Console {
     }
 
     #[cfg(test)]
-    pub(crate) fn shared(&self) -> Arc<Shared> {
+    pub(crate) fn shared(&self) -> Arc<ConsoleState> {
         Arc::clone(&self.shared)
     }
 
@@ -90,7 +90,7 @@ impl Console {
 /// There are no random bytes.
 pub fn pages_for_node(hosts: Vec<String>, zone: jiff::tz::TimeZone, emblem: Emblem) -> io::Result<Router> {
     crate::language::time_zone::configure(zone);
-    Ok(guard::around(routes::on_node(), &Arc::new(Shared::new(Mode::Node { hosts }, Vec::new(), emblem)?)))
+    Ok(guard::around(routes::on_node(), &Arc::new(ConsoleState::new(Mode::Node { hosts }, Vec::new(), emblem)?)))
 }
 
 async fn listen(port: u16) -> io::Result<(TcpListener, u16)> {

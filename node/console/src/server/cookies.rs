@@ -5,7 +5,7 @@ use axum::response::Response;
 
 use crate::language::Language;
 use crate::server::guard::LANGUAGE;
-use crate::server::shared::Shared;
+use crate::server::shared::ConsoleState;
 
 /// How long a browser remembers the language, in seconds.
 const LANGUAGE_S: u32 = 365 * 86_400;
@@ -21,7 +21,7 @@ pub(crate) fn with_cookie(mut response: Response, cookie: &str) -> Response {
 }
 
 /// Lets the browser remember a language.
-pub(crate) fn with_language(response: Response, shared: &Shared, language: Language) -> Response {
+pub(crate) fn with_language(response: Response, shared: &ConsoleState, language: Language) -> Response {
     let secure = if shared.is_served_by_node() { "; Secure" } else { "" };
     let cookie = format!("{LANGUAGE}={}; Max-Age={LANGUAGE_S}; {COOKIE}{secure}", language.code());
     with_cookie(response, &cookie)

@@ -15,11 +15,11 @@ use comity_core::Role;
 use futures::TryStreamExt as _;
 
 use crate::language::Language;
-use crate::server::admission::{Admission, Admitted, NotAdmitted};
+use crate::server::admission::{Admission, AdmittedPerson, NotAdmitted};
 use crate::server::fields::{Fields, is_own};
 use crate::server::moment::Moment;
 use crate::server::notices::Notice;
-use crate::server::shared::Shared;
+use crate::server::shared::ConsoleState;
 use crate::server::sign_in::Session;
 
 /// The largest accepted form. A proposal with its text has 512 KiB, and encoding makes it larger.
@@ -64,15 +64,15 @@ pub(crate) struct CheckedRequest {
     /// The fields of the form. `None` if no form was sent.
     pub(crate) form: Option<Fields>,
     /// On a node, the person behind the certificate.
-    pub(crate) admitted: Option<Admitted>,
+    pub(crate) admitted: Option<AdmittedPerson>,
 }
 
 /// Adds the checks to all routes.
-pub(crate) fn around(pages: Router<Arc<Shared>>, shared: &Arc<Shared>) -> Router {
+pub(crate) fn around(pages: Router<Arc<ConsoleState>>, shared: &Arc<ConsoleState>) -> Router {
     pages.layer(middleware::from_fn_with_state(Arc::clone(shared), guard)).with_state(Arc::clone(shared))
 }
 
-async fn guard(State(shared): State<Arc<Shared>>, request: Request, next: Next) -> Response {
+async fn guard(State(shared): State<Arc<ConsoleState>>, request: Request, next: Next) -> Response {
     let mut answer = match admit(&shared, request).await {
         Ok(request) => next.run(request).await,
         Err(notice) => notice,
@@ -85,7 +85,7 @@ async fn guard(State(shared): State<Arc<Shared>>, request: Request, next: Next) 
 }
 
 /// Returns the request with a [`CheckedRequest`], or the answer if it is refused.
-async fn admit(shared: &Shared, request: Request) -> Result<Request, Response> {
+async fn admit(shared: &ConsoleState, request: Request) -> Result<Request, Response> {
     let (mut parts, body) = request.into_parts();
     let headers = &parts.headers;
     let text = |name: HeaderName| headers.get(name).and_then(|value| value.to_str().ok());

@@ -7,7 +7,7 @@ use crate::server::console::{Console, ConsoleSettings, Links};
 use crate::server::person::Person;
 
 /// A console for one person whose node is never called.
-async fn console() -> (Arc<Shared>, Links) {
+async fn console() -> (Arc<ConsoleState>, Links) {
     let context = Context { genesis: "none.json".into(), ..Context::default() };
     let role = comity_core::Role::Operator;
     let person = Person {
@@ -22,7 +22,7 @@ async fn console() -> (Arc<Shared>, Links) {
     (console.shared(), files)
 }
 
-fn address(shared: &Shared) -> String {
+fn address(shared: &ConsoleState) -> String {
     format!("127.0.0.1:{}", shared.port())
 }
 
@@ -32,7 +32,7 @@ struct Answer {
     text: String,
 }
 
-async fn ask(shared: &Arc<Shared>, method: &str, path: &str, headers: &[(&str, &str)], body: &str) -> Answer {
+async fn ask(shared: &Arc<ConsoleState>, method: &str, path: &str, headers: &[(&str, &str)], body: &str) -> Answer {
     let mut request = HttpRequest::builder().method(method).uri(path);
     if !headers.iter().any(|(name, _)| *name == "host") {
         request = request.header("host", address(shared));
@@ -54,7 +54,7 @@ fn link(file: &std::path::Path) -> String {
     format!("/enter?key={key}")
 }
 
-async fn entered(shared: &Arc<Shared>, files: &mut Links) -> String {
+async fn entered(shared: &Arc<ConsoleState>, files: &mut Links) -> String {
     let answer =
         ask(shared, "GET", &link(&files.recv().await.unwrap().file), &[("sec-fetch-site", "cross-site")], "").await;
     let cookie = answer.headers[header::SET_COOKIE].to_str().unwrap().to_owned();

@@ -12,9 +12,9 @@ use tokio::task::JoinSet;
 const READINGS_MAX: usize = 8;
 
 /// The readings with one kind of result, the newest last.
-pub(crate) struct LogReadings<T>(Mutex<VecDeque<Reading<T>>>);
+pub(crate) struct LogReadings<T>(Mutex<VecDeque<BackgroundLogRead<T>>>);
 
-struct Reading<T> {
+struct BackgroundLogRead<T> {
     id: String,
     person: String,
     state: watch::Receiver<State<T>>,
@@ -58,7 +58,7 @@ impl<T: Send + Sync + 'static> LogReadings<T> {
             });
         });
         let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        all.push_back(Reading { id: id.to_owned(), person: person.to_owned(), state, _task: task });
+        all.push_back(BackgroundLogRead { id: id.to_owned(), person: person.to_owned(), state, _task: task });
         if all.len() > READINGS_MAX {
             all.pop_front();
         }

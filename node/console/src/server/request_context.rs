@@ -15,7 +15,7 @@ use crate::messages::problem::Problem;
 use crate::server::fields::Fields;
 use crate::server::person::Person;
 use crate::server::secrets::FormOf;
-use crate::server::shared::Shared;
+use crate::server::shared::ConsoleState;
 use crate::server::sign_in::Session;
 
 /// The field with the token of a form.
@@ -28,7 +28,7 @@ pub(crate) struct RequestContext {
     pub(crate) language: Language,
     /// The signed-in person.
     pub(crate) person: Person,
-    pub(crate) shared: Arc<Shared>,
+    pub(crate) shared: Arc<ConsoleState>,
     pub(crate) session: Session,
     pub(crate) node: Arc<Node>,
     pub(crate) display_names: DisplayNames,

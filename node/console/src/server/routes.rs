@@ -21,13 +21,13 @@ use crate::server::guard::{CheckedRequest, ROLE};
 use crate::server::notices::Notice;
 use crate::server::request_context::{REQUEST_ID, TOKEN};
 use crate::server::secrets::FormOf;
-use crate::server::shared::Shared;
+use crate::server::shared::ConsoleState;
 use crate::tour::people;
 use crate::tour::tour_stops::Tour;
 use crate::{pages, tour};
 
 /// The routes of a console on loopback, where a link signs people in.
-pub(crate) fn with_sign_in() -> Router<Arc<Shared>> {
+pub(crate) fn with_sign_in() -> Router<Arc<ConsoleState>> {
     all()
         .route("/enter", get(enter))
         .route("/sign-in", post(invite))
@@ -38,11 +38,11 @@ pub(crate) fn with_sign_in() -> Router<Arc<Shared>> {
 }
 
 /// The routes of a node's console, where a certificate or a card signs people in.
-pub(crate) fn on_node() -> Router<Arc<Shared>> {
+pub(crate) fn on_node() -> Router<Arc<ConsoleState>> {
     all().route("/role", get(choose_role))
 }
 
-pub(crate) fn all() -> Router<Arc<Shared>> {
+pub(crate) fn all() -> Router<Arc<ConsoleState>> {
     let mut router = Router::new()
         .route("/console.css", get(|| async { branding::style() }))
         .route("/emblem", get(emblem))
@@ -51,7 +51,7 @@ pub(crate) fn all() -> Router<Arc<Shared>> {
         .fallback(nowhere);
     for page in pages::all() {
         let answered =
-            |State(shared): State<Arc<Shared>>,
+            |State(shared): State<Arc<ConsoleState>>,
              Extension(asked): Extension<CheckedRequest>,
              Path(ids): Path<HashMap<String, String>>| { Box::pin(answer(page, shared, asked, ids)) };
         router = router.route(page.path, any(answered));
@@ -59,11 +59,11 @@ pub(crate) fn all() -> Router<Arc<Shared>> {
     router
 }
 
-async fn nowhere(State(shared): State<Arc<Shared>>, Extension(asked): Extension<CheckedRequest>) -> Response {
+async fn nowhere(State(shared): State<Arc<ConsoleState>>, Extension(asked): Extension<CheckedRequest>) -> Response {
     missing(&shared, &asked)
 }
 
-async fn emblem(State(shared): State<Arc<Shared>>) -> Response {
+async fn emblem(State(shared): State<Arc<ConsoleState>>) -> Response {
     shared.branding.emblem()
 }
 
@@ -71,13 +71,13 @@ async fn script() -> impl axum::response::IntoResponse {
     ([(header::CONTENT_TYPE, "text/javascript; charset=utf-8")], include_str!("../../assets/evidence.js"))
 }
 
-pub(crate) async fn write_link(shared: Arc<Shared>) -> std::io::Result<()> {
+pub(crate) async fn write_link(shared: Arc<ConsoleState>) -> std::io::Result<()> {
     tokio::task::spawn_blocking(move || shared.invite()).await?
 }
 
 /// Signs a browser in. The answer is a page with a link instead of a redirect: browsers do not send a `SameSite=Strict` cookie with a
 /// redirect that began in a file.
-async fn enter(State(shared): State<Arc<Shared>>, Extension(asked): Extension<CheckedRequest>) -> Response {
+async fn enter(State(shared): State<Arc<ConsoleState>>, Extension(asked): Extension<CheckedRequest>) -> Response {
     let Some(session) = shared.enter(asked.query.get("key")) else {
         // The person went back in the browser and is signed in already.
         return match asked.session {
@@ -89,14 +89,14 @@ async fn enter(State(shared): State<Arc<Shared>>, Extension(asked): Extension<Ch
 }
 
 /// Opens a new link in the person's own browser. Another browser that asks for it sees nothing of the link.
-async fn invite(State(shared): State<Arc<Shared>>, Extension(asked): Extension<CheckedRequest>) -> Response {
+async fn invite(State(shared): State<Arc<ConsoleState>>, Extension(asked): Extension<CheckedRequest>) -> Response {
     match write_link(shared).await {
         Ok(()) => Notice::Invited.answer(asked.language),
         Err(_) => StatusCode::INTERNAL_SERVER_ERROR.into_response(),
     }
 }
 
-async fn leave(State(shared): State<Arc<Shared>>, Extension(asked): Extension<CheckedRequest>) -> Response {
+async fn leave(State(shared): State<Arc<ConsoleState>>, Extension(asked): Extension<CheckedRequest>) -> Response {
     if let (Some(session), Some(form)) = (&asked.session, &asked.form) {
         let sent = FormOf { session: &session.id, person: "", action: SIGN_OUT, request_id: form.get(REQUEST_ID) };
         if !shared.secrets.is_token(&sent, form.get(TOKEN)) {
@@ -123,7 +123,10 @@ fn back(asked: &CheckedRequest) -> Response {
 }
 
 /// `/language?code=fr&from=/approvals`
-async fn choose_language(State(shared): State<Arc<Shared>>, Extension(asked): Extension<CheckedRequest>) -> Response {
+async fn choose_language(
+    State(shared): State<Arc<ConsoleState>>,
+    Extension(asked): Extension<CheckedRequest>,
+) -> Response {
     let language = Language::of_code(asked.query.get("code")).unwrap_or(asked.language);
     with_language(back(&asked), &shared, language)
 }

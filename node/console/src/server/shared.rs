@@ -25,7 +25,7 @@ const SESSIONS_MAX: usize = 16;
 const SESSIONS_ON_NODE_MAX: usize = 4_096;
 
 /// The data that all pages of a console share.
-pub(crate) struct Shared {
+pub(crate) struct ConsoleState {
     pub(crate) mode: Mode,
     pub(crate) secrets: Secrets,
     pub(crate) sign_in: SignIn,
@@ -52,7 +52,7 @@ pub(crate) enum Mode {
     Node { hosts: Vec<String> },
 }
 
-impl Shared {
+impl ConsoleState {
     /// # Errors
     /// The system gives no random bytes.
     pub(crate) fn new(mode: Mode, people: Vec<Person>, emblem: Emblem) -> io::Result<Self> {

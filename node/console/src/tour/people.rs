@@ -21,7 +21,7 @@ use crate::server::guard::CheckedRequest;
 use crate::server::person::Person;
 use crate::server::request_context::{REQUEST_ID, TOKEN};
 use crate::server::secrets::FormOf;
-use crate::server::shared::Shared;
+use crate::server::shared::ConsoleState;
 use crate::tour::tour_bar;
 
 texts! { struct Words {
@@ -84,7 +84,10 @@ impl Entry {
     }
 }
 
-pub(crate) async fn show(State(shared): State<Arc<Shared>>, Extension(asked): Extension<CheckedRequest>) -> Response {
+pub(crate) async fn show(
+    State(shared): State<Arc<ConsoleState>>,
+    Extension(asked): Extension<CheckedRequest>,
+) -> Response {
     let person = asked.session.as_ref().and_then(|session| shared.person(session.person.as_deref()?));
     let frame = Frame::of(&shared, &asked, person);
     if !shared.is_demonstration() {
@@ -111,7 +114,10 @@ pub(crate) async fn show(State(shared): State<Arc<Shared>>, Extension(asked): Ex
 }
 
 /// Carries out the choice. The form has the person's id, and may have the address of the next page.
-pub(crate) async fn choose(State(shared): State<Arc<Shared>>, Extension(asked): Extension<CheckedRequest>) -> Response {
+pub(crate) async fn choose(
+    State(shared): State<Arc<ConsoleState>>,
+    Extension(asked): Extension<CheckedRequest>,
+) -> Response {
     let (Some(session), Some(form)) = (&asked.session, &asked.form) else {
         return StatusCode::BAD_REQUEST.into_response();
     };

@@ -11,12 +11,12 @@ pub(crate) struct Confirm {
     pub(crate) button: String,
     pub(crate) is_warning: bool,
     /// A button that comes before the usual one, which then becomes secondary.
-    pub(crate) preferred: Option<Preferred>,
+    pub(crate) preferred: Option<AlternativeSubmit>,
 }
 
 /// Another way to send the same form.
 #[derive(Debug)]
-pub(crate) struct Preferred {
+pub(crate) struct AlternativeSubmit {
     pub(crate) sentence: &'static str,
     pub(crate) button: &'static str,
     /// The field that its button sends, with the value `yes`.

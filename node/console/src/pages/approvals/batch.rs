@@ -6,7 +6,7 @@ use askama::Template;
 use comity_client::answer::{Approval, ApprovalState, BatchItem, ItemState};
 
 use super::about::about;
-use super::content::{Content, Source};
+use super::content::{ApprovalContent, Source};
 use super::decision::{Decision, Offer};
 use super::items::{self, can_strike, has_ended};
 use super::measures::MeasureColumns;
@@ -47,11 +47,11 @@ texts! { struct Words {
 struct Summary {
     words: &'static Words,
     about: Vec<Fact>,
-    reasons: Option<review_reasons::Shown>,
+    reasons: Option<review_reasons::ReviewReasonsPart>,
     summary: Vec<Fact>,
     links: Vec<Cell>,
     /// The details of the whole set, if this version cannot read them.
-    unknown: Option<Content>,
+    unknown: Option<ApprovalContent>,
     names: Option<Table>,
     struck: Option<Table>,
     results: Option<Listing>,
@@ -103,7 +103,7 @@ pub(super) async fn show(visit: &RequestContext, approval: &Approval) -> Result<
     };
     let details_json = approval.details_json.as_ref();
     let source = Source { details: None, details_json, to_sign: None, record: None, is_pending: false, cautions: &[] };
-    let reasons = Box::pin(review_reasons::Shown::of_approval(visit, approval)).await?;
+    let reasons = Box::pin(review_reasons::ReviewReasonsPart::of_approval(visit, approval)).await?;
     let marking =
         reasons.iter().fold(HighestMarking::of_approvals([approval]), |all, reasons| all.and(&reasons.marking));
     let page = Summary {
@@ -112,7 +112,7 @@ pub(super) async fn show(visit: &RequestContext, approval: &Approval) -> Result<
         about: about(visit, approval),
         summary,
         links,
-        unknown: approval.has_unknown_details().then(|| Content::new(visit, &source, 2)).transpose()?,
+        unknown: approval.has_unknown_details().then(|| ApprovalContent::new(visit, &source, 2)).transpose()?,
         names,
         struck: struck_table(language, &items, &review),
         results: results(visit, approval, &items, &measures),

@@ -18,7 +18,7 @@ use comity_core::values::code::Code as _;
 use serde_json::Value;
 
 use super::stated::stated;
-use super::withheld::Sent;
+use super::withheld::SentToParties;
 use super::{documents, dossier, policies, recall, widening};
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
@@ -59,7 +59,7 @@ texts! { pub(crate) struct Words {
     unknown_details: "This request has details that this version of the console does not know. They are all shown below, as the node sent them. Read them before you decide, or ask your administrator to upgrade the console.", "Cette demande contient des détails que cette version de la console ne connaît pas. Ils sont tous affichés ci-dessous, tels que le nœud les a envoyés. Lisez-les avant de décider, ou demandez à votre administrateur de mettre la console à jour.";
 } }
 
-pub(super) struct Content {
+pub(super) struct ApprovalContent {
     pub(super) words: &'static Words,
     /// The level of its headings.
     pub(super) level: u8,
@@ -100,7 +100,7 @@ pub(super) struct Source<'a> {
     pub(super) cautions: &'a [Coded<CautionCode>],
 }
 
-impl Content {
+impl ApprovalContent {
     pub(super) fn new(visit: &RequestContext, source: &Source<'_>, level: u8) -> Result<Self, Problem> {
         let (language, words, details) = (visit.language, Words::of(visit.language), source.details);
         let text = text_to_show(language, source.to_sign, details)?;
@@ -110,7 +110,7 @@ impl Content {
         let change = not_of_policy.filter(|_| staff.is_none()).and_then(|details| change(language, details));
         let is_text_in_change = change.is_some() && text.is_some() && text == details.and_then(Details::new_text);
         let (proposals, pending) = (proposals(details), details.filter(|_| source.is_pending));
-        let sent = Sent { reaches: details.map_or(&[], |it| &it.reaches), cautions: source.cautions };
+        let sent = SentToParties { reaches: details.map_or(&[], |it| &it.reaches), cautions: source.cautions };
         let cases = if is_text_in_change { Vec::new() } else { cases(language, details, text, &proposals, sent) };
         Ok(Self {
             words,
@@ -218,7 +218,7 @@ fn cases(
     details: Option<&Details>,
     text: Option<PublicPart>,
     proposals: &[(RecordId, Proposal)],
-    sent: Sent<'_>,
+    sent: SentToParties<'_>,
 ) -> Vec<Case> {
     if let Some(text) = details.and_then(Details::entry_text).filter(|whole| Some(whole.voted()) == text.as_ref()) {
         return vec![Case::of_entry(language, &text)];

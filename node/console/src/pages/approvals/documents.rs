@@ -4,7 +4,7 @@ use comity_core::approvals::approval::RecordDetails;
 use comity_core::records::document::{Document, Purpose, ReadBody, Stance};
 use comity_core::{Marking, MemberId, RecordId, RecordKind};
 
-use super::withheld::{self, Sent};
+use super::withheld::{self, SentToParties};
 use crate::language::Language;
 use crate::language::texts::texts;
 use crate::layout::parts::{Cell, Fact, facts_of};
@@ -38,7 +38,7 @@ texts! { struct Words {
 pub(super) fn section(
     language: Language,
     own: MemberId,
-    sent: Sent<'_>,
+    sent: SentToParties<'_>,
     record: &RecordDetails,
 ) -> Option<(String, Vec<Fact>)> {
     let words = Words::of(language);
@@ -136,7 +136,7 @@ mod tests {
         document["marking"] = json!(Marking::originator_only(Tier::Restricted));
         document.as_object_mut().unwrap().entry("about").or_insert(json!("FR-P-0000000000000000"));
         let record = RecordDetails { id: "FR-O-0000000000000000".parse().unwrap(), kind, document };
-        let (_, facts) = section(Language::French, record.id.originator(), Sent::default(), &record).unwrap();
+        let (_, facts) = section(Language::French, record.id.originator(), SentToParties::default(), &record).unwrap();
         facts
             .iter()
             .flat_map(|fact| fact.values.iter().map(|value| format!("{}: {}\n", fact.label, value.text)))

@@ -8,7 +8,7 @@ use comity_core::Role;
 use comity_core::approvals::approval::{ApprovalId, Details};
 use comity_core::list::EntryId;
 
-use super::content::{Content, Source};
+use super::content::{ApprovalContent, Source};
 use super::{cautions, item_words};
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
@@ -59,7 +59,7 @@ struct ItemText {
     result: Option<Cell>,
     /// What the rules would do with it. Empty unless it is about a delisting.
     effect: String,
-    content: Content,
+    content: ApprovalContent,
     can_strike: bool,
     is_struck: bool,
 }
@@ -195,7 +195,7 @@ fn text(
         } else {
             fill(Words::of(language).effect, &[&consequences::in_words(language, &item.consequences)])
         },
-        content: Content::new(visit, &source, 3)?,
+        content: ApprovalContent::new(visit, &source, 3)?,
         can_strike: is_waiting && can_strike(visit, approval),
         is_struck: struck.contains(&item.number),
     })

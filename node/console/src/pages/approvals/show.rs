@@ -6,7 +6,7 @@ use comity_core::approvals::action::Act;
 use comity_core::approvals::approval::ApprovalKind;
 
 use super::about::about;
-use super::content::{Content, Source};
+use super::content::{ApprovalContent, Source};
 use super::decision::{Decision, Offer};
 use super::widening::Widening;
 use super::{batch, dossier, policies, questions, recall};
@@ -34,7 +34,7 @@ const OMISSIONS_PER_PAGE: usize = 100;
 
 #[derive(Template)]
 #[template(path = "approvals/show.html")]
-struct One {
+struct ApprovalPage {
     words: &'static Words,
     widening: Option<Widening>,
     about: Vec<Fact>,
@@ -45,8 +45,8 @@ struct One {
     /// One page of what its dossier omits.
     omissions: Option<Table>,
     merger: Option<SideBySide>,
-    reasons: Option<review_reasons::Shown>,
-    content: Content,
+    reasons: Option<review_reasons::ReviewReasonsPart>,
+    content: ApprovalContent,
     next_page: NextPage,
     decision: Decision,
 }
@@ -97,9 +97,9 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
     let widening = Box::pin(Widening::of(visit, &approval)).await?;
     let mut marking = widening.iter().fold(marking, |marking, it| marking.and(&it.marking));
     let merger = Box::pin(SideBySide::of_merger(visit, approval.pending_motion())).await?;
-    let reasons = Box::pin(review_reasons::Shown::of_approval(visit, &approval)).await?;
+    let reasons = Box::pin(review_reasons::ReviewReasonsPart::of_approval(visit, &approval)).await?;
     marking = reasons.iter().fold(marking, |marking, reasons| marking.and(&reasons.marking));
-    let mut page = One {
+    let mut page = ApprovalPage {
         merger,
         reasons,
         words,
@@ -118,7 +118,7 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
             "info"
         },
         omissions: dossier::omissions(language, &omitted),
-        content: Content::new(visit, &source, 2)?,
+        content: ApprovalContent::new(visit, &source, 2)?,
         decision: Decision::new(visit, &approval, &title, offer),
     };
     if let Some((title, facts, of_questions)) = Box::pin(questions::answered(visit, &approval)).await? {

@@ -64,7 +64,7 @@ pub(super) struct Widening {
 }
 
 /// A record of which partners will see more or less.
-struct Affected {
+struct AffectedRecord {
     record: RecordId,
     sees: Option<release::ReleaseLevel>,
     parties: Vec<MemberId>,
@@ -134,19 +134,24 @@ impl Widening {
 }
 
 /// The records whose sources are released come first. A decided approval has none.
-fn affected(details: &Details) -> Vec<Affected> {
+fn affected(details: &Details) -> Vec<AffectedRecord> {
     let mut all = Vec::new();
     for it in &details.reaches {
-        all.push(Affected { record: it.record, sees: it.sees, parties: vec![it.party], widens: it.widens });
+        all.push(AffectedRecord { record: it.record, sees: it.sees, parties: vec![it.party], widens: it.widens });
     }
     for it in details.gained.iter().flat_map(|gained| &gained.records) {
-        all.push(Affected { record: it.record, sees: Some(it.sees), parties: it.parties.clone(), widens: Some(true) });
+        all.push(AffectedRecord {
+            record: it.record,
+            sees: Some(it.sees),
+            parties: it.parties.clone(),
+            widens: Some(true),
+        });
     }
     all.sort_by_key(|it| Reverse(it.sees));
     all
 }
 
-fn row(language: Language, titles: &Titles, it: &Affected) -> Vec<Cell> {
+fn row(language: Language, titles: &Titles, it: &AffectedRecord) -> Vec<Cell> {
     let (id, sees) = (it.record, partners::sees(language, it.record, it.sees.into()));
     let (kind, title) = (language.term("record", id.kind().as_str()), titles.of(id));
     vec![

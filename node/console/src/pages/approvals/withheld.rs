@@ -25,13 +25,13 @@ const LOCATOR: &str = "locator";
 
 /// What the parties of an approval get.
 #[derive(Clone, Copy, Default)]
-pub(super) struct Sent<'a> {
+pub(super) struct SentToParties<'a> {
     pub(super) reaches: &'a [ReleasePreview],
     /// The approval's cautions, which say who gets more when a rule ends.
     pub(super) cautions: &'a [Coded<CautionCode>],
 }
 
-impl Sent<'_> {
+impl SentToParties<'_> {
     /// Empty if all its parties get the sources of this record.
     pub(super) fn note_on_sources(self, language: Language, record: RecordId) -> String {
         let words = Words::of(language);
@@ -58,7 +58,7 @@ impl Sent<'_> {
 }
 
 /// Adds the note to a fact of `facts_of`.
-pub(super) fn noted(language: Language, sent: Sent<'_>, record: &RecordDetails, mut fact: Fact) -> Fact {
+pub(super) fn noted(language: Language, sent: SentToParties<'_>, record: &RecordDetails, mut fact: Fact) -> Fact {
     let note = match fact.field_names().first().map(String::as_str) {
         Some(LOCATOR) if !sent.reaches.is_empty() => Words::of(language).never_sent.to_owned(),
         Some(field) if SOURCES.contains(&field) => sent.note_on_sources(language, record.id),

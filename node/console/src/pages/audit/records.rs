@@ -54,7 +54,7 @@ struct Page {
 }
 
 /// How often a record was opened, and when it was last accessed in any way.
-type Accessed = HashMap<RecordId, (u64, Timestamp)>;
+type AccessCounts = HashMap<RecordId, (u64, Timestamp)>;
 
 pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
@@ -66,7 +66,7 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
             (words.recent, AccessFilter { since, ..AccessFilter::default() })
         }
     };
-    let mut accessed = Accessed::new();
+    let mut accessed = AccessCounts::new();
     let unsearched = each(visit.node(), &filter, |access| count(&mut accessed, access)).await;
     let unsearched = unsearched.map_err(|error| unverified::not_read(language, error))?;
     let mut accessed = Vec::from_iter(accessed);
@@ -94,7 +94,7 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
     PageContent::new(Kind::Records.title(language), HighestMarking::of(titles.banners()), &page)
 }
 
-fn count(accessed: &mut Accessed, access: &Access) {
+fn count(accessed: &mut AccessCounts, access: &Access) {
     let record = &access.record;
     // A refused call may name a record that does not exist.
     if record.outcome != Outcome::Allowed || record.action == OWN_CALL || record.begun_call().is_some() {

@@ -66,7 +66,7 @@ texts! { struct Words {
 
 #[derive(Template)]
 #[template(path = "ballots/show.html")]
-struct One {
+struct BallotPage {
     words: &'static Words,
     next_title: &'static str,
     next: Vec<String>,
@@ -114,7 +114,7 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
     let states = ballot.electorate.iter().map(|member| {
         vec![Cell::from(language.member(member.as_str())), position::of_member(language, &ballot, *member)]
     });
-    let page = One {
+    let page = BallotPage {
         words,
         next_title: if ballot.is_open() { words.next } else { words.result },
         next: what_is_next(language, &ballot),

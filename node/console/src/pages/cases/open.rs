@@ -37,7 +37,7 @@ texts! { pub(super) struct Words {
     question: "Your ministry’s question has no reply yet", "La question de votre ministère est encore sans réponse";
 } }
 
-pub(super) struct Open {
+pub(super) struct OpenItems {
     pub(super) words: &'static Words,
     /// What the reader could do next. It is given only to a reader without a task.
     pub(super) advice: Option<Advice>,
@@ -58,7 +58,7 @@ pub(super) struct OpenItem {
     pub(super) tone: &'static str,
 }
 
-impl Open {
+impl OpenItems {
     /// Collects what is open.
     pub(super) async fn of(
         visit: &RequestContext,

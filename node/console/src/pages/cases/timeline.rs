@@ -53,7 +53,7 @@ const LINES_MAX: usize = 4;
 
 const APPROVALS_MAX: usize = 100;
 
-type Dated = (Option<Timestamp>, Event);
+type DatedEvent = (Option<Timestamp>, Event);
 
 /// The approvals by which the ministry has shared its proposal, among the newest that are about it.
 pub(super) async fn shares(visit: &RequestContext, file: &CaseFile) -> Result<Vec<Approval>, Problem> {
@@ -70,7 +70,7 @@ pub(super) async fn shares(visit: &RequestContext, file: &CaseFile) -> Result<Ve
 
 pub(super) fn of(visit: &RequestContext, file: &CaseFile, shares: &[Approval]) -> Vec<Event> {
     let (language, words) = (visit.language, Words::of(visit.language));
-    let mut events: Vec<Dated> = file.opened.iter().flat_map(|(record, _)| of_proposal(visit, record)).collect();
+    let mut events: Vec<DatedEvent> = file.opened.iter().flat_map(|(record, _)| of_proposal(visit, record)).collect();
     if let Some(at) = file.evidence.iter().map(Record::write_time).max() {
         let text = fill(words.evidence, &[&file.evidence.len().to_string()]);
         events.push(dated(language, at, Cell::from(text), Tone::Neutral));
@@ -122,7 +122,7 @@ fn last_before(ballot: &Ballot, file: &CaseFile, shares: &[Approval]) -> Option<
     last.max(proposal.filter(|record| record.state != RecordState::Received).and_then(|record| record.create_time))
 }
 
-fn dated(language: Language, at: Option<Timestamp>, what: Cell, tone: Tone) -> Dated {
+fn dated(language: Language, at: Option<Timestamp>, what: Cell, tone: Tone) -> DatedEvent {
     (at, Event::new(language.time(at), what).tone(tone))
 }
 
@@ -134,7 +134,7 @@ fn from_state(language: Language, record: &Record) -> String {
     }
 }
 
-fn of_proposal(visit: &RequestContext, record: &Record) -> Vec<Dated> {
+fn of_proposal(visit: &RequestContext, record: &Record) -> Vec<DatedEvent> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let begin = match record.state == RecordState::Received {
         true => Cell::from(fill(words.received, &[&from_state(language, record)])),
@@ -153,14 +153,14 @@ fn of_proposal(visit: &RequestContext, record: &Record) -> Vec<Dated> {
     std::iter::once(dated(language, record.write_time(), begin, Tone::Neutral)).chain(end).collect()
 }
 
-fn of_share(language: Language, approval: &Approval) -> Dated {
+fn of_share(language: Language, approval: &Approval) -> DatedEvent {
     let parties = approval.act.iter().flat_map(|act| &act.parties).map(MemberId::as_str);
     let text = fill(Words::of(language).shared, &[&language.the_states(parties)]);
     dated(language, approval.decide_time, Cell::from(text), Tone::Active)
 }
 
 /// One line for the states whose measures have begun on one day, and one for those that have ended theirs.
-fn of_measures(language: Language, entry: &Entry) -> Vec<Dated> {
+fn of_measures(language: Language, entry: &Entry) -> Vec<DatedEvent> {
     let words = Words::of(language);
     let mut lines = BTreeMap::<_, BTreeSet<&str>>::new();
     for measure in &entry.measures {
@@ -178,7 +178,7 @@ fn of_measures(language: Language, entry: &Entry) -> Vec<Dated> {
 }
 
 /// Delisting requests and their refusals are left out.
-fn of_opinions(language: Language, opinions: &[Record]) -> Vec<Dated> {
+fn of_opinions(language: Language, opinions: &[Record]) -> Vec<DatedEvent> {
     let words = Words::of(language);
     let text_of = |record: &Record| {
         let Some(Title::Opinion { stance, proposal }) = &record.title.code else { return None };

@@ -14,7 +14,7 @@ use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::{Choice, CompleteForm, Confirm, Item};
 use crate::messages::problem::Problem;
-use crate::pages::editor::reader::Reader;
+use crate::pages::editor::reader::FormReader;
 use crate::pages::record_page::{self, RecordPage};
 use crate::pages::{approvals, list};
 use crate::server::request_context::RequestContext;
@@ -107,7 +107,7 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
 }
 
 pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    let (words, mut reader) = (Words::of(visit.language), Reader::new(visit.language, visit.typed.clone()));
+    let (words, mut reader) = (Words::of(visit.language), FormReader::new(visit.language, visit.typed.clone()));
     let ids = |name| {
         visit.typed.all(name).map(str::parse).collect::<Result<Vec<RecordId>, _>>().map_err(|_| Problem::OldForm)
     };

@@ -8,7 +8,7 @@ use crate::approvals::signatures;
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::page::Done;
-use crate::layout::parts::{Confirm, Preferred};
+use crate::layout::parts::{AlternativeSubmit, Confirm};
 use crate::messages::problem::Problem;
 use crate::server::request_context::RequestContext;
 
@@ -36,7 +36,7 @@ pub(crate) fn offer(language: Language, record: &Record, save: &mut Confirm) {
         words.end.clone_into(&mut save.button);
     }
     if record.has_shares_to_keep() {
-        save.preferred = Some(Preferred { sentence: words.sentence, button: words.request, name: CORRECT });
+        save.preferred = Some(AlternativeSubmit { sentence: words.sentence, button: words.request, name: CORRECT });
     }
 }
 

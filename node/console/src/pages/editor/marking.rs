@@ -5,7 +5,7 @@ use comity_core::records::marking::{Caveat, Handling, Marking, Tier};
 use comity_core::{MemberId, RecordKind};
 
 use super::input::{Group, Input};
-use super::reader::Reader;
+use super::reader::FormReader;
 use super::task_list::is_editable;
 use crate::language::Language;
 use crate::language::texts::texts;
@@ -83,11 +83,11 @@ pub(crate) fn groups(language: Language, parties: &[MemberId], marking: &Marking
     ])]
 }
 
-pub(crate) fn read_tier(reader: &mut Reader, marking: &mut Marking) {
+pub(crate) fn read_tier(reader: &mut FormReader, marking: &mut Marking) {
     reader.choice(TIER, &Tier::ALL, Tier::as_str, &mut marking.tier);
 }
 
-pub(crate) fn read_into(reader: &mut Reader, marking: &mut Marking) {
+pub(crate) fn read_into(reader: &mut FormReader, marking: &mut Marking) {
     read_tier(reader, marking);
     reader.choice("marking.handling", &HANDLINGS, Handling::as_str, &mut marking.handling);
     marking.releasable_to = reader.typed.all("marking.releasable_to").filter_map(|code| code.parse().ok()).collect();
@@ -109,7 +109,7 @@ pub(crate) async fn items(visit: &RequestContext, marking: &Marking) -> Result<V
 
 /// Reads the fields of [`items`].
 pub(crate) fn read(visit: &RequestContext, mut marking: Marking) -> Result<Marking, Problem> {
-    let mut reader = Reader::new(visit.language, visit.typed.clone());
+    let mut reader = FormReader::new(visit.language, visit.typed.clone());
     read_into(&mut reader, &mut marking);
     reader.check().map(|()| marking)
 }
@@ -118,6 +118,6 @@ pub(crate) fn read(visit: &RequestContext, mut marking: Marking) -> Result<Marki
 pub(crate) fn chosen(visit: &RequestContext) -> HighestMarking {
     let Ok(tier) = visit.typed(TIER).parse() else { return HighestMarking::default() };
     let mut marking = Marking::originator_only(tier);
-    read_into(&mut Reader::new(visit.language, visit.typed.clone()), &mut marking);
+    read_into(&mut FormReader::new(visit.language, visit.typed.clone()), &mut marking);
     HighestMarking::of([marking.to_string().as_str()])
 }

@@ -8,7 +8,7 @@ use crate::server::fields::Fields;
 /// The hidden fields with the digests, as `name:digest`.
 pub(super) const SEEN: &str = "seen";
 
-pub(super) struct Merged {
+pub(super) struct MergedForm {
     /// The typed value of each field that the person changed, and the stored value of every other.
     pub(super) groups: Vec<Group>,
     /// The digests of the stored values, for the page that is shown next.
@@ -28,7 +28,7 @@ pub(super) struct Conflict {
     pub(super) stored: Vec<String>,
 }
 
-impl Merged {
+impl MergedForm {
     /// `groups` have the stored values. `is_newer`: the record was saved after the page was opened.
     // INVARIANT: a stored value is replaced only by a person whose page showed it.
     pub(super) fn of(mut groups: Vec<Group>, typed: &Fields, is_newer: bool) -> Self {
@@ -121,10 +121,10 @@ mod tests {
 
     /// The values and the stored texts in conflict, for a page that was opened with `1` and `2`.
     fn merge(stored: [&str; 2], typed: [&str; 2], is_item: bool) -> (String, Vec<String>) {
-        let seen = Merged::of(page(["1", "2"], is_item), &Fields::default(), false).seen;
+        let seen = MergedForm::of(page(["1", "2"], is_item), &Fields::default(), false).seen;
         let typed = ["a", "b"].into_iter().zip(typed).map(|(name, text)| (name.to_owned(), text.to_owned()));
         let typed = Fields::of(typed.chain(seen.into_iter().map(|seen| (SEEN.to_owned(), seen))));
-        let merged = Merged::of(page(stored, is_item), &typed, true);
+        let merged = MergedForm::of(page(stored, is_item), &typed, true);
         let fields = merged.fields();
         (
             format!("{} {}", fields.get("a"), fields.get("b")),
@@ -144,13 +144,13 @@ mod tests {
             let item = |(name, text)| Group { list: Some("list"), ..Group::plain(vec![Input::line(name, "", text)]) };
             ["a", "b"].into_iter().zip(texts).map(item).collect()
         };
-        let seen = Merged::of(items(["1", "2"]), &Fields::default(), false).seen;
+        let seen = MergedForm::of(items(["1", "2"]), &Fields::default(), false).seen;
         for (typed, expected, conflicts) in
             [(["", "2"], ["2", ""], 0), (["1", "mine"], ["mine", ""], 0), (["mine", "2"], ["2", "mine"], 1)]
         {
             let typed = ["a", "b"].into_iter().zip(typed).map(|(name, text)| (name.to_owned(), text.to_owned()));
             let typed = Fields::of(typed.chain(seen.iter().map(|seen| (SEEN.to_owned(), seen.clone()))));
-            let merged = Merged::of(items(["2", ""]), &typed, true);
+            let merged = MergedForm::of(items(["2", ""]), &typed, true);
             let fields = merged.fields();
             assert_eq!(([fields.get("a"), fields.get("b")], merged.conflicts.len()), (expected, conflicts));
         }
@@ -162,9 +162,9 @@ mod tests {
             let item = |(name, text)| Group { list: Some(name), ..Group::plain(vec![Input::line(name, "", text)]) };
             ["a", "b"].into_iter().zip(texts).map(item).collect()
         };
-        let seen = Merged::of(items(["1", "2"]), &Fields::default(), false).seen.join("&seen=");
+        let seen = MergedForm::of(items(["1", "2"]), &Fields::default(), false).seen.join("&seen=");
         let typed = Fields::read(format!("a=1&b=mine&seen={seen}").as_bytes());
-        let fields = Merged::of(items(["2", "2"]), &typed, true).fields();
+        let fields = MergedForm::of(items(["2", "2"]), &typed, true).fields();
         assert_eq!([fields.get("a"), fields.get("b")], ["2", "mine"]);
     }
 

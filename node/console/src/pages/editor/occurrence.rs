@@ -4,7 +4,7 @@ use comity_core::records::document::Incident;
 use comity_core::records::proposal::IncidentMention;
 
 use super::input::Input;
-use super::reader::Reader;
+use super::reader::FormReader;
 use crate::language::Language;
 use crate::language::texts::texts;
 
@@ -50,7 +50,7 @@ pub(crate) fn cited(language: Language, at: &str, mention: Option<&IncidentMenti
 }
 
 /// `None` after an error in the date.
-pub(crate) fn read(reader: &mut Reader, prefix: &str) -> Option<IncidentMention> {
+pub(crate) fn read(reader: &mut FormReader, prefix: &str) -> Option<IncidentMention> {
     let (words, name) = (Words::of(reader.language), |field: &str| format!("{prefix}{field}"));
     reader.required(&name("date"), words.no_date);
     let date = reader.value(&name("date"));

@@ -16,7 +16,7 @@ texts! { struct Words {
 /// The last part of the name of the tick box that removes an item.
 pub(super) const REMOVE: &str = "remove";
 
-pub(crate) struct Reader {
+pub(crate) struct FormReader {
     pub(crate) language: Language,
     pub(crate) typed: Fields,
     wrong: Vec<FormError>,
@@ -24,7 +24,7 @@ pub(crate) struct Reader {
     renamed: Vec<(String, String)>,
 }
 
-impl Reader {
+impl FormReader {
     pub(crate) fn new(language: Language, typed: Fields) -> Self {
         Self { language, typed, wrong: Vec::new(), renamed: Vec::new() }
     }

@@ -3,7 +3,7 @@
 use comity_core::records::proposal::{Reliability, Source};
 
 use super::input::{Group, Input};
-use super::reader::Reader;
+use super::reader::FormReader;
 use super::step::Context;
 use crate::language::Language;
 use crate::language::texts::texts;
@@ -48,7 +48,7 @@ pub(crate) fn groups(context: &Context<'_>, sources: &[Source]) -> Vec<Group> {
     })
 }
 
-pub(crate) fn read(reader: &mut Reader) -> Vec<Source> {
+pub(crate) fn read(reader: &mut FormReader) -> Vec<Source> {
     reader.items("sources", |reader, at| {
         let (reliability, credibility) = read_grades(reader, &format!("{at}."));
         Some(Source {
@@ -78,7 +78,7 @@ pub(crate) fn grade_inputs(language: Language, prefix: &str, (reliability, credi
     ]
 }
 
-pub(crate) fn read_grades(reader: &Reader, prefix: &str) -> Grades {
+pub(crate) fn read_grades(reader: &FormReader, prefix: &str) -> Grades {
     let typed = |field: &str| reader.typed.get(&format!("{prefix}{field}"));
     (serde_json::from_value(typed("reliability").into()).ok(), typed("credibility").parse().ok())
 }

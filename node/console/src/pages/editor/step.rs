@@ -11,7 +11,7 @@ use comity_core::subjects::subject::Subject;
 
 use super::input::{Group, Input};
 use super::merge::SEEN;
-use super::reader::{REMOVE, Reader};
+use super::reader::{FormReader, REMOVE};
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Choice, Tone};
@@ -46,7 +46,7 @@ pub(crate) struct Step<T> {
     pub(crate) state: fn(&T) -> State,
     pub(crate) groups: fn(&Context<'_>, &T) -> Vec<Group>,
     /// Changes only what the page shows.
-    pub(crate) read: fn(&mut Reader, &mut T),
+    pub(crate) read: fn(&mut FormReader, &mut T),
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]

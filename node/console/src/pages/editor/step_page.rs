@@ -5,8 +5,8 @@ use comity_client::CallError;
 use comity_client::answer::Record;
 
 use super::input::{Group, Input};
-use super::merge::{Conflict, Merged, SEEN};
-use super::reader::Reader;
+use super::merge::{Conflict, MergedForm, SEEN};
+use super::reader::FormReader;
 use super::step::{Context, Draft, Step};
 use super::task_list::{is_editable, share_warning};
 use super::{correction, marking};
@@ -77,10 +77,10 @@ struct Part {
 impl StepForm {
     /// The form that creates a draft.
     pub(crate) fn first(visit: &RequestContext, intro: String, groups: Vec<Group>) -> Self {
-        Self::new(visit, intro, Merged::of(groups, &visit.typed, false), Words::of(visit.language).sentence)
+        Self::new(visit, intro, MergedForm::of(groups, &visit.typed, false), Words::of(visit.language).sentence)
     }
 
-    fn new(visit: &RequestContext, intro: String, merged: Merged, sentence: &str) -> Self {
+    fn new(visit: &RequestContext, intro: String, merged: MergedForm, sentence: &str) -> Self {
         let words = Words::of(visit.language);
         let theirs = |Conflict { group, label, stored, .. }| {
             let label = if group.is_empty() { label } else { format!("{group} – {label}") };
@@ -169,9 +169,9 @@ pub(crate) struct StepPage<'a, T: Draft> {
 }
 
 /// A draft with the changes of a page.
-pub(crate) struct Edited<T> {
+pub(crate) struct EditedDraft<T> {
     pub(crate) draft: T,
-    pub(crate) reader: Reader,
+    pub(crate) reader: FormReader,
     is_edited: bool,
     has_other_changes: bool,
 }
@@ -218,10 +218,10 @@ impl<'a, T: Draft> StepPage<'a, T> {
         }
     }
 
-    fn merged(&self) -> Merged {
+    fn merged(&self) -> MergedForm {
         let visit = self.context.visit;
         let is_newer = !visit.typed.is_empty() && visit.typed(ETAG) != self.record.etag.to_string();
-        Merged::of((self.step.groups)(&self.context, self.stored), &visit.typed, is_newer)
+        MergedForm::of((self.step.groups)(&self.context, self.stored), &visit.typed, is_newer)
     }
 
     pub(crate) fn show(&self) -> Result<PageContent, Problem> {
@@ -250,9 +250,9 @@ impl<'a, T: Draft> StepPage<'a, T> {
 
     /// # Errors
     /// Fields that cannot be read, or that a colleague has changed too.
-    pub(crate) fn read(&self) -> Result<Edited<T>, Problem> {
+    pub(crate) fn read(&self) -> Result<EditedDraft<T>, Problem> {
         let (language, merged) = (self.context.visit.language, self.merged());
-        let (mut draft, mut reader) = (self.stored.clone(), Reader::new(language, merged.fields()));
+        let (mut draft, mut reader) = (self.stored.clone(), FormReader::new(language, merged.fields()));
         if merged.has_own_changes {
             (self.step.read)(&mut reader, &mut draft);
         }
@@ -262,10 +262,10 @@ impl<'a, T: Draft> StepPage<'a, T> {
             let conflict = |it: Conflict| invalid_field(it.name, Words::of(language).conflict);
             return Err(Problem::Fields(merged.conflicts.into_iter().map(conflict).collect()));
         }
-        Ok(Edited { draft, reader, is_edited: merged.is_edited, has_other_changes: merged.has_other_changes })
+        Ok(EditedDraft { draft, reader, is_edited: merged.is_edited, has_other_changes: merged.has_other_changes })
     }
 
-    pub(crate) async fn save(&self, edited: Edited<T>) -> Result<Done, Problem> {
+    pub(crate) async fn save(&self, edited: EditedDraft<T>) -> Result<Done, Problem> {
         let (visit, record) = (self.context.visit, self.record);
         let (language, words) = (visit.language, Words::of(visit.language));
         let to = self.next_address();

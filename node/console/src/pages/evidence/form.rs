@@ -5,7 +5,7 @@ use comity_core::records::document::{Document, Evidence};
 use crate::language::Language;
 use crate::language::texts::texts;
 use crate::pages::editor::input::{Group, Input};
-use crate::pages::editor::reader::Reader;
+use crate::pages::editor::reader::FormReader;
 use crate::pages::editor::step::{Context, Draft, State, Step};
 use crate::pages::editor::{marking, sources};
 use crate::pages::related;
@@ -74,7 +74,7 @@ fn description(context: &Context<'_>, it: &Evidence) -> Vec<Group> {
     vec![Group::plain(inputs)]
 }
 
-fn read_description(reader: &mut Reader, it: &mut Evidence) {
+fn read_description(reader: &mut FormReader, it: &mut Evidence) {
     it.title = reader.required("title", Words::of(reader.language).no_name);
     if let Some(material) = reader.code("material") {
         it.material = material;

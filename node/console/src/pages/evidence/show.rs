@@ -45,7 +45,7 @@ texts! { struct Words {
 
 #[derive(Template)]
 #[template(path = "evidence/show.html")]
-struct One {
+struct EvidencePage {
     words: &'static Words,
     intro: String,
     about: Vec<Fact>,
@@ -80,7 +80,7 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
     let changes = changes.into_iter().filter(|_| share.is_some());
     let targets = Target::of(visit, record.links()).await?;
     let marking = targets::marking(&targets).and(&HighestMarking::of([record.banner.as_str()]));
-    let page = One {
+    let page = EvidencePage {
         words,
         intro: match own {
             Some(_) => words.own.to_owned(),

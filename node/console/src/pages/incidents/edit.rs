@@ -9,7 +9,7 @@ use crate::language::texts::texts;
 use crate::layout::page::{Done, PageContent};
 use crate::messages::problem::Problem;
 use crate::pages::editor::input::Group;
-use crate::pages::editor::reader::Reader;
+use crate::pages::editor::reader::FormReader;
 use crate::pages::editor::step::Draft as _;
 use crate::pages::editor::step_page::{StepForm, StepPage, created};
 use crate::pages::editor::{marking, task_list};
@@ -29,7 +29,7 @@ pub(super) fn show_new(visit: &RequestContext) -> Result<PageContent, Problem> {
 }
 
 pub(super) async fn create(visit: &RequestContext) -> Result<Done, Problem> {
-    let mut reader = Reader::new(visit.language, visit.typed.clone());
+    let mut reader = FormReader::new(visit.language, visit.typed.clone());
     let mut marking = Marking::originator_only(Tier::Restricted);
     marking::read_tier(&mut reader, &mut marking);
     let incident = form::read_facts(&mut reader, marking);

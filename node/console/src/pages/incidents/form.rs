@@ -6,7 +6,7 @@ use comity_core::records::proposal::IncidentMention;
 use crate::language::Language;
 use crate::language::texts::texts;
 use crate::pages::editor::input::{Group, Input};
-use crate::pages::editor::reader::Reader;
+use crate::pages::editor::reader::FormReader;
 use crate::pages::editor::step::{Context, Draft, State, Step};
 use crate::pages::editor::{marking, occurrence, sources};
 
@@ -100,7 +100,7 @@ pub(super) fn facts(language: Language, incident: Option<&Incident>) -> Vec<Inpu
 }
 
 /// An incident without attributions and sources. `None` after an error in the date.
-pub(super) fn read_facts(reader: &mut Reader, marking: comity_core::Marking) -> Option<Incident> {
+pub(super) fn read_facts(reader: &mut FormReader, marking: comity_core::Marking) -> Option<Incident> {
     let title = reader.required("title", Words::of(reader.language).no_title);
     let IncidentMention { date, place, country, agent, .. } = occurrence::read(reader, "")?;
     let description = reader.optional("description");
@@ -133,7 +133,7 @@ fn attributions(context: &Context<'_>, incident: &Incident) -> Vec<Group> {
     })
 }
 
-fn attribution(reader: &mut Reader, at: &str) -> Attribution {
+fn attribution(reader: &mut FormReader, at: &str) -> Attribution {
     let words = Words::of(reader.language);
     Attribution {
         to: reader.required(&format!("{at}.to"), words.no_to),

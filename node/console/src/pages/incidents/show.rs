@@ -43,7 +43,7 @@ texts! { struct Words {
 
 #[derive(Template)]
 #[template(path = "incidents/show.html")]
-struct One {
+struct IncidentPage {
     words: &'static Words,
     note: String,
     actions: Actions,
@@ -115,7 +115,7 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
     let is_withheld = details.is_empty() && record.state == RecordState::Received;
     let takes_evidence = visit.person.role == Role::Operator && !is_withheld && !record.is_withdrawn_or_recalled();
     let add_evidence = takes_evidence.then(|| related::add_evidence(language, &target));
-    let page = One {
+    let page = IncidentPage {
         words,
         note: if is_withheld {
             capitalised(&fill(words.existence, &[&language.the(originator)]))

@@ -13,7 +13,7 @@ use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::Choice;
 use crate::messages::problem::Problem;
 use crate::pages::editor::input::{Group, Input};
-use crate::pages::editor::reader::Reader;
+use crate::pages::editor::reader::FormReader;
 use crate::pages::editor::step::{Draft, State, Step};
 use crate::pages::editor::step_page::{StepForm, StepPage, created};
 use crate::pages::editor::{lines, marking, occurrence, task_list};
@@ -105,7 +105,7 @@ fn inputs(language: Language, inquiry: Option<&Inquiry>) -> Group {
 }
 
 /// The request in the form. It is valid only if the reader has no error afterwards.
-fn read(reader: &mut Reader, marking: Marking) -> Inquiry {
+fn read(reader: &mut FormReader, marking: Marking) -> Inquiry {
     let (language, words) = (reader.language, Words::of(reader.language));
     let (case, wanted) = (reader.required("case", words.no_case), reader.required("wanted", words.no_wanted));
     let (mut intended_use, mut entries, mut subjects) = (IntendedUse::Lead, Vec::new(), Vec::new());
@@ -136,7 +136,7 @@ pub(super) async fn show_new(visit: &RequestContext) -> Result<PageContent, Prob
 }
 
 pub(super) async fn create(visit: &RequestContext) -> Result<Done, Problem> {
-    let mut reader = Reader::new(visit.language, visit.typed.clone());
+    let mut reader = FormReader::new(visit.language, visit.typed.clone());
     let mut inquiry = read(&mut reader, Marking::originator_only(Tier::Restricted));
     marking::read_into(&mut reader, &mut inquiry.marking);
     reader.check()?;

@@ -56,16 +56,16 @@ texts! { struct Words {
 
 #[derive(Template)]
 #[template(path = "list/show.html")]
-struct One {
+struct EntryPage {
     words: &'static Words,
     ties: Option<Box<Ties>>,
     about: Vec<Fact>,
     measures: Listing,
-    published: Box<Published>,
+    published: Box<PublishedText>,
 }
 
 /// The text and its history.
-struct Published {
+struct PublishedText {
     /// The error says why there is no text.
     case: Result<Case, &'static str>,
     history: Listing,
@@ -96,8 +96,8 @@ pub(in crate::pages) async fn section(
     translations::mark_outdated(visit, case.iter_mut().collect(), Some(&entry.id)).await?;
     let history = visit.named_listing("history", history);
     let is_unfolded = visit.query.iter().any(|(name, _)| name.starts_with(&history.name("")));
-    let published = Box::new(Published { case, history, changes, is_unfolded });
-    let page = One {
+    let published = Box::new(PublishedText { case, history, changes, is_unfolded });
+    let page = EntryPage {
         words,
         ties: Ties::of(visit, entry),
         about: about(visit, entry),

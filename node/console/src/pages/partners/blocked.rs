@@ -19,9 +19,9 @@ texts! { struct Words {
     remaining: "Approved messages that would remain blocked: {}.", "Messages approuvés qui resteraient bloqués : {}.";
 } }
 
-pub(super) struct Blocked(Vec<BlockedAnswer>);
+pub(super) struct BlockedAnswers(Vec<BlockedAnswer>);
 
-impl Blocked {
+impl BlockedAnswers {
     pub(super) async fn to(visit: &RequestContext, party: MemberId) -> Result<Self, Problem> {
         let mut all = BlockedAnswer::all(visit.node()).await?;
         all.retain(|answer| answer.party == party);

@@ -1,6 +1,6 @@
 //! The page with the form for one partner's policy.
 
-use super::blocked::Blocked;
+use super::blocked::BlockedAnswers;
 use super::form;
 use super::policy::{PartnerPolicy, ensure_officer};
 use crate::language::texts::{fill, texts};
@@ -16,7 +16,7 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
     ensure_officer(visit)?;
     let language = visit.language;
     let current = PartnerPolicy::of(visit).await?;
-    let blocked = Blocked::to(visit, current.party).await?;
+    let blocked = BlockedAnswers::to(visit, current.party).await?;
     let mut page = form::offer(visit, current.kind.chosen());
     page.hand_written = current.hand_written();
     page.advice = blocked.advice(language);

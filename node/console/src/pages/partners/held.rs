@@ -51,7 +51,7 @@ texts! { pub(super) struct Words {
 pub(super) const RECORD: &str = "record";
 
 /// The table of what a partner holds, with what must be said beside it.
-pub(super) struct Held {
+pub(super) struct HeldRecordsTable {
     /// `None` if it holds nothing that the visitor is cleared for.
     pub(super) listing: Option<Listing>,
     pub(super) note: &'static str,
@@ -60,7 +60,7 @@ pub(super) struct Held {
     pub(super) marking: HighestMarking,
 }
 
-impl Held {
+impl HeldRecordsTable {
     pub(super) async fn by(visit: &RequestContext, party: MemberId) -> Result<Self, Problem> {
         let language = visit.language;
         let words = Words::of(language);
@@ -109,7 +109,7 @@ fn status(language: Language, state: HolderState) -> (&'static str, Tone) {
 pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let words = Words::of(visit.language);
     let party: MemberId = visit.parsed_id("party")?;
-    let Held { listing, note, warning, marking } = Held::by(visit, party).await?;
+    let HeldRecordsTable { listing, note, warning, marking } = HeldRecordsTable::by(visit, party).await?;
     let chosen = Some((RECORD, visit.asked(RECORD))).filter(|(_, id)| !id.is_empty());
     let take_back = Cell::link(words.take_back, address(&format!("/partners/{party}/take-back"), chosen));
     let page = RecordPage {

@@ -3,7 +3,7 @@
 use askama::Template;
 use comity_client::answer::{Policy, SimulatedChange, Simulation};
 
-use super::blocked::Blocked;
+use super::blocked::BlockedAnswers;
 use super::describe::{record, sees};
 use super::form;
 use super::policy::{PartnerPolicy, ensure_officer};
@@ -84,7 +84,7 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
     let current = PartnerPolicy::of(visit).await?;
     let (party, then) = (current.party, form::chosen(visit)?);
     let simulated = Simulation::get(visit.node(), party, then.to_policy(Some(party))).await?;
-    let blocked = Blocked::to(visit, party).await?;
+    let blocked = BlockedAnswers::to(visit, party).await?;
     let marking =
         HighestMarking::of(simulated.changes.iter().map(|change| change.banner.as_str())).and(&blocked.marking());
     let hand_written = current.hand_written();

@@ -3,9 +3,9 @@
 use askama::Template;
 use comity_core::Role;
 
-use super::blocked::Blocked;
+use super::blocked::BlockedAnswers;
 use super::confirm::Unconfirmed;
-use super::held::Held;
+use super::held::HeldRecordsTable;
 use super::policy::PartnerPolicy;
 use crate::language::texts::{fill, texts};
 use crate::layout::page::PageContent;
@@ -34,7 +34,7 @@ texts! { struct Words {
 
 #[derive(Template)]
 #[template(path = "partners/show.html")]
-struct One {
+struct PartnerPage {
     words: &'static Words,
     sentence: String,
     /// The text and address of the button for a policy officer.
@@ -43,7 +43,7 @@ struct One {
     blocked: Option<Listing>,
     text: String,
     about: Vec<Fact>,
-    held: Option<Held>,
+    held: Option<HeldRecordsTable>,
 }
 
 pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
@@ -51,12 +51,12 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
     let current = PartnerPolicy::of(visit).await?;
     let (party, is_officer) = (current.party, visit.person.role == Role::Policy);
     let is_by_hand = current.kind.chosen().is_none();
-    let blocked = Blocked::to(visit, party).await?;
+    let blocked = BlockedAnswers::to(visit, party).await?;
     let mut held = None;
     let unconfirmed = Unconfirmed::get(visit).await?;
     // An auditor learns of records only from the access log, and nobody does while the clearances are unconfirmed.
     if visit.person.role != Role::Auditor && !unconfirmed.people {
-        held = Some(Held::by(visit, party).await?);
+        held = Some(HeldRecordsTable::by(visit, party).await?);
     }
     let marking = held.iter().fold(blocked.marking(), |marking, held| marking.and(&held.marking));
     let is_inactive = !roster::others(visit).await?.contains(&party);
@@ -68,7 +68,7 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
         ]
     });
     let change = if is_by_hand { words.replace } else { words.change };
-    let page = One {
+    let page = PartnerPage {
         words,
         sentence: current.kind.in_words(language, Some(party)),
         is_by_hand,

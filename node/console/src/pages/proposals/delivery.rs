@@ -8,7 +8,7 @@ use crate::language::capitalised;
 use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Tone};
 use crate::messages::problem::Problem;
-use crate::pages::asked::Asked;
+use crate::pages::asked::PendingRequests;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {
@@ -31,7 +31,7 @@ pub(super) async fn status(visit: &RequestContext, message: &Record) -> Result<V
     let (language, words) = (visit.language, Words::of(visit.language));
     let mut cells = Vec::new();
     if message.all_shares.is_empty() {
-        let asked = Asked::pending(visit, Some(message.id.to_string())).await?;
+        let asked = PendingRequests::pending(visit, Some(message.id.to_string())).await?;
         if let Some(request) = asked.address() {
             return Ok(vec![Cell::tag(words.pending, Tone::Waiting), Cell::link(words.request, request)]);
         }

@@ -18,7 +18,7 @@ use crate::layout::page::{Done, PageContent};
 use crate::layout::parts::Cell;
 use crate::messages::problem::Problem;
 use crate::pages::editor::input::Group;
-use crate::pages::editor::reader::Reader;
+use crate::pages::editor::reader::FormReader;
 use crate::pages::editor::step::{Draft as _, State};
 use crate::pages::editor::step_page::{StepForm, StepPage, created};
 use crate::pages::editor::{marking, task_list};
@@ -40,7 +40,7 @@ texts! { struct Words {
 } }
 
 /// The beginning of a new proposal.
-struct Beginning {
+struct ProposalStart {
     proposal: Proposal,
     title: String,
     intro: String,
@@ -49,13 +49,13 @@ struct Beginning {
 }
 
 /// Reads the beginning from the address or the hidden fields: empty, a copy, the text of an entry, or the data of official lists.
-async fn beginning(visit: &RequestContext) -> Result<Beginning, Problem> {
+async fn beginning(visit: &RequestContext) -> Result<ProposalStart, Problem> {
     let words = Words::of(visit.language);
     let copy = visit.carried("copy");
     if !copy.is_empty() {
         let record = Record::get(visit.node(), copy.parse().map_err(|_| Problem::Missing)?).await?;
         let proposal = record.own_proposal().map_err(|_| Problem::Missing)?;
-        return Ok(Beginning {
+        return Ok(ProposalStart {
             proposal,
             title: words.copy.to_owned(),
             intro: words.copy_intro.to_owned(),
@@ -70,7 +70,7 @@ async fn beginning(visit: &RequestContext) -> Result<Beginning, Problem> {
         let lists: std::collections::BTreeSet<String> = lists.collect();
         let proposal =
             comity_core::official::gaps::draft(&designations, marking, comity_system::now()).ok_or(Problem::Missing)?;
-        return Ok(Beginning {
+        return Ok(ProposalStart {
             title: words.official.to_owned(),
             intro: fill(words.official_intro, &[&lists.into_iter().collect::<Vec<_>>().join(", ")]),
             proposal,
@@ -80,12 +80,17 @@ async fn beginning(visit: &RequestContext) -> Result<Beginning, Problem> {
     let empty = PublicPart::new(Subject::new(SubjectKind::Person), statement::unwritten(visit.language));
     let proposal = Proposal::of_text(empty, marking);
     let Some(entry) = amended_entry(visit)? else {
-        return Ok(Beginning { proposal, title: words.new.to_owned(), intro: words.intro.to_owned(), original: None });
+        return Ok(ProposalStart {
+            proposal,
+            title: words.new.to_owned(),
+            intro: words.intro.to_owned(),
+            original: None,
+        });
     };
     let part = Entry::get(visit.node(), &entry).await?.text().map_err(|_| Problem::Missing)?.into_part();
     let proposal = Proposal { title: String::new(), ..Proposal::of_text(part, proposal.marking) };
     let title = fill(words.amend, &[proposal.subject.primary_name()]);
-    Ok(Beginning { proposal, title, intro: words.amend_intro.to_owned(), original: None })
+    Ok(ProposalStart { proposal, title, intro: words.amend_intro.to_owned(), original: None })
 }
 
 fn amended_entry(visit: &RequestContext) -> Result<Option<EntryId>, Problem> {
@@ -97,7 +102,7 @@ pub(super) async fn show_new(visit: &RequestContext) -> Result<PageContent, Prob
     if visit.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
-    let Beginning { proposal, title, intro, original } = beginning(visit).await?;
+    let ProposalStart { proposal, title, intro, original } = beginning(visit).await?;
     let mut inputs = names::primary_inputs(visit.language, &proposal.subject);
     inputs.extend(original.is_none().then(|| marking::tier_input(visit.language, proposal.marking.tier)));
     let mut form = StepForm::first(visit, intro, vec![Group::plain(inputs)]);
@@ -107,8 +112,8 @@ pub(super) async fn show_new(visit: &RequestContext) -> Result<PageContent, Prob
 }
 
 pub(super) async fn create(visit: &RequestContext) -> Result<Done, Problem> {
-    let Beginning { mut proposal, original, .. } = beginning(visit).await?;
-    let mut reader = Reader::new(visit.language, visit.typed.clone());
+    let ProposalStart { mut proposal, original, .. } = beginning(visit).await?;
+    let mut reader = FormReader::new(visit.language, visit.typed.clone());
     names::read_primary(&mut reader, &mut proposal.subject);
     if original.is_none() {
         marking::read_tier(&mut reader, &mut proposal.marking);

@@ -58,7 +58,7 @@ texts! { struct Words {
 
 #[derive(Template)]
 #[template(path = "proposals/show.html")]
-struct One {
+struct ProposalPage {
     words: &'static Words,
     common: Vec<String>,
     note: String,
@@ -124,7 +124,7 @@ pub(in crate::pages) async fn section(
         ProposalStatus::Adopted { .. } if !is_main_text => words.adopted_text,
         _ => "",
     };
-    let page = One {
+    let page = ProposalPage {
         words,
         common,
         note,

@@ -57,7 +57,7 @@ const NEW: &str = "new";
 const CONFIRM_BASE: &str = "confirm_base";
 #[derive(Template)]
 #[template(path = "proposals/table.html")]
-struct Tabling {
+struct TablingPage {
     words: &'static Words,
     /// Why it cannot be tabled. Empty if it can.
     closed: &'static str,
@@ -118,7 +118,7 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
     let ballots = try_join_all(offered.map(|entry| ballot_in_the_way(visit, &entry.id, false))).await?;
     let incomplete = part.check_case().err();
     let incomplete = incomplete.iter().flat_map(|wrong| wrong.as_slice());
-    let page = Tabling {
+    let page = TablingPage {
         words,
         closed,
         is_unchanged,

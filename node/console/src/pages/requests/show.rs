@@ -49,7 +49,7 @@ texts! { struct Words {
 
 #[derive(Template)]
 #[template(path = "requests/show.html")]
-struct One {
+struct RequestPage {
     words: &'static Words,
     about: Vec<Fact>,
     /// What the ministry that registered it should do. Empty if nothing.
@@ -100,7 +100,7 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
         true => tick::offer(visit, Tick::ApplicantTold, request.id.to_string()).await?,
         false => None,
     };
-    let page = One { words, about: facts(visit, &request), next, button: withdraw.or(told), answer, forward };
+    let page = RequestPage { words, about: facts(visit, &request), next, button: withdraw.or(told), answer, forward };
     PageContent::new(
         fill(words.title, &[&names.of(&request.entry)]),
         HighestMarking::of([request.banner.as_str()]),

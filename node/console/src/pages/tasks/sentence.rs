@@ -61,14 +61,15 @@ pub(in crate::pages) async fn of_all(visit: &RequestContext, tasks: &[Task]) -> 
             (None, Some(TaskKind::FinishDraft { author, .. })) => visit.colleague(&author.to_string()),
             (None, _) => String::new(),
         };
-        let describing = Describing { language: visit.language, words: Words::of(visit.language), task, act, author };
+        let describing =
+            TaskDescriber { language: visit.language, words: Words::of(visit.language), task, act, author };
         let sentence = describing.sentence();
         Sentence { act: describing.act, ..sentence }
     };
     tasks.iter().map(describe).collect()
 }
 
-struct Describing<'a> {
+struct TaskDescriber<'a> {
     language: Language,
     words: &'static Words,
     task: &'a Task,
@@ -78,7 +79,7 @@ struct Describing<'a> {
     author: String,
 }
 
-impl Describing<'_> {
+impl TaskDescriber<'_> {
     fn sentence(&self) -> Sentence {
         let Self { language, words, task, .. } = *self;
         let Some(kind) = &task.kind.code else {

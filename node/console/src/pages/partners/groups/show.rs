@@ -39,7 +39,7 @@ texts! { struct Words {
 
 #[derive(Template)]
 #[template(path = "partners/group.html")]
-struct One {
+struct GroupPage {
     words: &'static Words,
     sentence: String,
     address: String,
@@ -58,7 +58,7 @@ pub(in crate::pages::partners) async fn show(visit: &RequestContext) -> Result<P
         [] => String::new(),
         parties => fill(words.undecided, &[&language.to_states(parties.iter().map(MemberId::as_str))]),
     };
-    let page = One {
+    let page = GroupPage {
         words,
         sentence: group::policy_in_words(language, &group, &in_force),
         address: group::address(&group.name),

@@ -5,7 +5,7 @@ use comity_core::subjects::subject::Address;
 use crate::language::texts::texts;
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::lines::Line as _;
-use crate::pages::editor::reader::Reader;
+use crate::pages::editor::reader::FormReader;
 use crate::pages::editor::step::Context;
 
 texts! { struct Words {
@@ -37,7 +37,7 @@ pub(super) fn groups(context: &Context<'_>, addresses: &[Address]) -> Vec<Group>
     })
 }
 
-pub(super) fn read(reader: &mut Reader) -> Vec<Address> {
+pub(super) fn read(reader: &mut FormReader) -> Vec<Address> {
     reader.items(LIST, |reader, at| {
         let [street, city, region, postal_code, remark] =
             ["street", "city", "region", "postal_code", "remark"].map(|name| reader.optional(&format!("{at}.{name}")));

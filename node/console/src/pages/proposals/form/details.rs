@@ -8,7 +8,7 @@ use crate::language::texts::{fill, texts};
 use crate::layout::parts::Choice;
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::lines::write;
-use crate::pages::editor::reader::Reader;
+use crate::pages::editor::reader::FormReader;
 use crate::pages::editor::step::{Context, State};
 use crate::records::case::{self, source_record};
 
@@ -71,7 +71,7 @@ fn gender(subject: &Subject) -> &str {
     subject.gender.as_deref().map_or("", |written| gender_code(written).unwrap_or(written))
 }
 
-pub(super) fn read_identifiers(reader: &mut Reader, proposal: &mut Proposal) {
+pub(super) fn read_identifiers(reader: &mut FormReader, proposal: &mut Proposal) {
     let subject = &mut proposal.subject;
     reader.lines("subject.birth_dates", &mut subject.birth_dates);
     reader.lines("subject.birth_places", &mut subject.birth_places);
@@ -118,7 +118,7 @@ pub(super) fn further(context: &Context<'_>, proposal: &Proposal) -> Vec<Group> 
     [Group::plain(inputs)].into_iter().chain(links::groups(context, &subject.links)).chain(notes).collect()
 }
 
-pub(super) fn read_further(reader: &mut Reader, proposal: &mut Proposal) {
+pub(super) fn read_further(reader: &mut FormReader, proposal: &mut Proposal) {
     let subject = &mut proposal.subject;
     reader.lines("subject.contacts", &mut subject.contacts);
     subject.links = links::read(reader, &subject.links);

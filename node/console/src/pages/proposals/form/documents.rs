@@ -7,7 +7,7 @@ use crate::language::texts::texts;
 use crate::layout::parts::Choice;
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::lines::Line as _;
-use crate::pages::editor::reader::Reader;
+use crate::pages::editor::reader::FormReader;
 use crate::pages::editor::step::Context;
 
 texts! { struct Words {
@@ -68,7 +68,7 @@ pub(super) fn groups(context: &Context<'_>, identifiers: &[Identifier]) -> Vec<G
 }
 
 /// A stored number stays as its source wrote it.
-pub(super) fn read(reader: &mut Reader, stored: &[Identifier]) -> Vec<Identifier> {
+pub(super) fn read(reader: &mut FormReader, stored: &[Identifier]) -> Vec<Identifier> {
     let words = Words::of(reader.language);
     reader.items(LIST, |reader, at| {
         let (kind, field) = (reader.code(&format!("{at}.kind")), format!("{at}.value"));
@@ -147,7 +147,7 @@ mod tests {
     fn a_typed_number_is_checked_and_a_stored_one_stays() {
         let read = |value: &str, stored: &[Identifier]| {
             let typed = format!("{LIST}[0].kind=passport&{LIST}[0].value={value}&{LIST}[0].country=Syrie");
-            let mut reader = Reader::new(Language::English, Fields::read(typed.as_bytes()));
+            let mut reader = FormReader::new(Language::English, Fields::read(typed.as_bytes()));
             let document = read(&mut reader, stored);
             reader.check().is_ok().then_some(document)
         };

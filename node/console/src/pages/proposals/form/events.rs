@@ -4,7 +4,7 @@ use comity_core::records::proposal::{Proposal, SubjectEvent};
 
 use crate::language::texts::texts;
 use crate::pages::editor::input::{Group, Input};
-use crate::pages::editor::reader::Reader;
+use crate::pages::editor::reader::FormReader;
 use crate::pages::editor::step::Context;
 use crate::records::case::event_cell;
 
@@ -39,7 +39,7 @@ pub(super) fn groups(context: &Context<'_>, proposal: &Proposal) -> Vec<Group> {
     groups
 }
 
-pub(super) fn read(reader: &mut Reader, proposal: &mut Proposal) {
+pub(super) fn read(reader: &mut FormReader, proposal: &mut Proposal) {
     proposal.events = reader.items("events", |reader, at| {
         let (kind, date) = (reader.code(&format!("{at}.kind")), format!("{at}.date"));
         reader.required(&date, Words::of(reader.language).no_date);

@@ -13,7 +13,7 @@ use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Choice};
 use crate::messages::problem::Problem;
 use crate::pages::editor::input::{Group, Input};
-use crate::pages::editor::reader::Reader;
+use crate::pages::editor::reader::FormReader;
 use crate::pages::editor::step::Context;
 use crate::pages::editor::{marking, occurrence};
 use crate::records::case::incident_cell;
@@ -91,7 +91,7 @@ pub(super) fn groups(context: &Context<'_>, proposal: &Proposal) -> Vec<Group> {
     groups
 }
 
-pub(super) fn read(reader: &mut Reader, proposal: &mut Proposal) {
+pub(super) fn read(reader: &mut FormReader, proposal: &mut Proposal) {
     events::read(reader, proposal);
     let is_selected = reader.optional(LISTED).or(reader.optional(RECORDED)).is_some();
     proposal.incidents = reader.items("incidents", |reader, at| {
@@ -106,7 +106,7 @@ pub(super) fn read(reader: &mut Reader, proposal: &mut Proposal) {
 }
 
 /// Adds what an item's fields say beside the date and the place. An empty field changes nothing.
-fn add_attribution(reader: &Reader, at: &str, mention: &mut IncidentMention) {
+fn add_attribution(reader: &FormReader, at: &str, mention: &mut IncidentMention) {
     for role in reader.typed.all(&format!("{at}.roles")).filter_map(|code| code.parse::<Slug>().ok()) {
         if !mention.roles.contains(&role) {
             mention.roles.extend([role]);
@@ -125,7 +125,11 @@ pub(crate) fn remedy(visit: &RequestContext, proposal: &Record) -> Option<Cell> 
 }
 
 /// Cites the attack that was selected, if one was, with the roles and the finding of the new item.
-pub(crate) async fn cite(context: &Context<'_>, reader: &mut Reader, proposal: &mut Proposal) -> Result<(), Problem> {
+pub(crate) async fn cite(
+    context: &Context<'_>,
+    reader: &mut FormReader,
+    proposal: &mut Proposal,
+) -> Result<(), Problem> {
     let visit = context.visit;
     let words = Words::of(visit.language);
     let selected = match (visit.typed(LISTED), visit.typed(RECORDED)) {

@@ -10,7 +10,7 @@ use crate::layout::parts::{Cell, Choice, field_id};
 use crate::list::entry_search::{self, CHOICES_MAX, entry_number};
 use crate::messages::problem::Problem;
 use crate::pages::editor::input::{Group, Input};
-use crate::pages::editor::reader::Reader;
+use crate::pages::editor::reader::FormReader;
 use crate::pages::editor::step::Context;
 use crate::pages::editor::step_page::THEN;
 use crate::records::links::end_cell;
@@ -134,7 +134,7 @@ pub(crate) fn ensure_chosen(context: &Context<'_>) -> Result<(), Problem> {
 }
 
 /// A link keeps its official record as long as it keeps its name.
-pub(super) fn read(reader: &mut Reader, stored: &[Link]) -> Vec<Link> {
+pub(super) fn read(reader: &mut FormReader, stored: &[Link]) -> Vec<Link> {
     reader.items(LIST, |reader, at| {
         let relation = reader.code(&format!("{at}.relation"));
         let name = reader.required(&format!("{at}.name"), Words::of(reader.language).no_name);

@@ -8,7 +8,7 @@ use crate::language::texts::texts;
 use crate::layout::parts::Choice;
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::lines;
-use crate::pages::editor::reader::Reader;
+use crate::pages::editor::reader::FormReader;
 use crate::pages::editor::step::Context;
 
 texts! { struct Words {
@@ -125,7 +125,7 @@ pub(super) fn groups(context: &Context<'_>, proposal: &Proposal) -> Vec<Group> {
     ]
 }
 
-pub(crate) fn read_primary(reader: &mut Reader, subject: &mut Subject) {
+pub(crate) fn read_primary(reader: &mut FormReader, subject: &mut Subject) {
     reader.choice("subject.kind", &KINDS, SubjectKind::as_str, &mut subject.kind);
     let full = reader.required("primary_name", Words::of(reader.language).no_name);
     let same = subject.names.iter().find(|name| name.kind == NameKind::Primary && name.full == full).cloned();
@@ -133,14 +133,14 @@ pub(crate) fn read_primary(reader: &mut Reader, subject: &mut Subject) {
     subject.names.insert(0, same.unwrap_or_else(|| lines::name(&full, NameKind::Primary)));
 }
 
-pub(super) fn read(reader: &mut Reader, proposal: &mut Proposal) {
+pub(super) fn read(reader: &mut FormReader, proposal: &mut Proposal) {
     read_primary(reader, &mut proposal.subject);
     proposal.title = reader.optional("title").unwrap_or_else(|| default_title(&proposal.subject));
     read_others(reader, &mut proposal.subject.names);
 }
 
 /// `names` begin with the primary one.
-fn read_others(reader: &mut Reader, names: &mut Vec<Name>) {
+fn read_others(reader: &mut FormReader, names: &mut Vec<Name>) {
     let before = names.split_off(names.len().min(1));
     let mut others: Vec<(Name, &str)> = Vec::new();
     for sort in Sort::ALL {
@@ -175,7 +175,7 @@ mod tests {
         let weak_former = Name { quality: NameQuality::Weak, ..lines::name("Doc", NameKind::Former) };
         let mut names = vec![lines::name("DOE", NameKind::Primary), known.clone(), weak_former.clone()];
         let typed = Fields::read("weak_names=Doc%0AAbu+Sahn&former_names=ROE&original_names=김정은".as_bytes());
-        read_others(&mut Reader::new(Language::English, typed), &mut names);
+        read_others(&mut FormReader::new(Language::English, typed), &mut names);
         assert_eq!(names[1..3], [Name { quality: NameQuality::Weak, ..known }, weak_former]);
         assert_eq!(names[3].script.as_ref().unwrap().to_string(), "Hang");
         assert_eq!((names[4].kind, names[4].quality, names.len()), (NameKind::Former, NameQuality::Strong, 5));

@@ -8,7 +8,7 @@ use crate::language::Language;
 use crate::language::texts::texts;
 use crate::layout::parts::Choice;
 use crate::pages::editor::input::{Group, Input};
-use crate::pages::editor::reader::Reader;
+use crate::pages::editor::reader::FormReader;
 use crate::pages::editor::step::{Context, State};
 
 texts! { struct Words {
@@ -70,7 +70,7 @@ pub(super) fn groups(context: &Context<'_>, proposal: &Proposal) -> Vec<Group> {
     [case].into_iter().chain(translations::groups(context, proposal)).collect()
 }
 
-pub(super) fn read(reader: &mut Reader, proposal: &mut Proposal) {
+pub(super) fn read(reader: &mut FormReader, proposal: &mut Proposal) {
     translations::read(reader, proposal);
     proposal.involvement = reader.typed.all("involvement").filter_map(|code| code.parse().ok()).collect();
     // An unchanged, incomplete text stays marked as incomplete.

@@ -6,7 +6,7 @@ use comity_core::subjects::subject::Slug;
 use crate::language::Language;
 use crate::language::texts::texts;
 use crate::pages::editor::input::{Group, Input};
-use crate::pages::editor::reader::Reader;
+use crate::pages::editor::reader::FormReader;
 use crate::pages::editor::step::Context;
 
 texts! { struct Words {
@@ -41,7 +41,7 @@ pub(super) fn groups(context: &Context<'_>, proposal: &Proposal) -> Vec<Group> {
     groups
 }
 
-pub(super) fn read(reader: &mut Reader, proposal: &mut Proposal) {
+pub(super) fn read(reader: &mut FormReader, proposal: &mut Proposal) {
     proposal.language = reader.optional("language").and_then(|_| language(reader, "language"));
     proposal.translations = reader.items("translations", |reader, at| {
         let language = language(reader, &format!("{at}.language"));
@@ -51,7 +51,7 @@ pub(super) fn read(reader: &mut Reader, proposal: &mut Proposal) {
 }
 
 /// Reads a language by its name or its code. `None` after an error.
-fn language(reader: &mut Reader, field: &str) -> Option<Slug> {
+fn language(reader: &mut FormReader, field: &str) -> Option<Slug> {
     let typed = reader.typed.get(field).to_lowercase();
     let code = Language::term_code("language", &typed).unwrap_or(&typed).parse().ok().filter(Translation::is_language);
     if code.is_none() {
