@@ -5,7 +5,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use comity_core::list::export::{Known, PublishedStatus, StartingPoint, VerifiedList};
+use comity_core::list::export::{KnownVoterRule, PublishedStatus, StartingPoint, VerifiedList};
 use comity_core::members::genesis::Genesis;
 use comity_core::{Timestamp, counted};
 use comity_dossier::PROOF;
@@ -31,7 +31,7 @@ const FINDINGS_MAX: usize = 200;
 /// What the reader trusts.
 pub(crate) struct Trust {
     genesis: Arc<Genesis>,
-    known: Known,
+    known: KnownVoterRule,
     contradiction: Option<Caveat>,
     /// Why the list that was proven may not be today's.
     doubts: Vec<ListDoubt>,
@@ -49,7 +49,7 @@ impl Trust {
             .map_err(|problems| invalid(genesis, &format!("it is no valid genesis: {problems}")))?;
         let compared: Result<Vec<_>, _> = compared.split_whitespace().map(str::parse).collect();
         let compared = compared.map_err(|error| Card::not_checked(format!("the compared digest: {error}")))?;
-        let mut known = Known::compared(compared);
+        let mut known = KnownVoterRule::compared(compared);
         if let Some(file) = memory {
             known.memory = memory_file::read(&text(file)?, &genesis).map_err(|problem| invalid(file, problem))?;
         }

@@ -7,7 +7,7 @@ mod index;
 mod referents;
 
 use comity_core::official::designation::Designation;
-use comity_core::official::ftm::{self, Described, Entity, Sanction};
+use comity_core::official::ftm::{self, Entity, EntityDescription, Sanction};
 use comity_core::subjects::subject::{Programme, Slug, Subject};
 use comity_core::values::edtf::{DateRange, PartialDate};
 use jiff::civil::Date;
@@ -94,10 +94,10 @@ fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>,
 fn designation(
     source: &Source<'_>,
     id: &str,
-    described: Described,
+    described: EntityDescription,
     amended_on: Option<PartialDate>,
 ) -> (Designation, Vec<(String, String)>) {
-    let Described { mut subject, sanctions, incidents, mut unread } = described;
+    let EntityDescription { mut subject, sanctions, incidents, mut unread } = described;
     let record = source.record(id);
     subject.source_records.retain(|known| *known != record);
     for name in &mut subject.names {

@@ -5,7 +5,7 @@
 use std::path::Path;
 
 use clap::Args;
-use comity_core::list::export::{Known, KnownSigners, ListDigest, VerifiedList};
+use comity_core::list::export::{KnownSigners, KnownVoterRule, ListDigest, VerifiedList};
 use comity_core::members::genesis::Genesis;
 use comity_publish::INDEX;
 use comity_system::known_lists::{VerifiedPositions, read_starting_point, starting_point_file};
@@ -40,16 +40,16 @@ pub struct MaxAgeOption {
 
 impl MaxAgeOption {
     /// The verdict on a list that was verified with `known`.
-    pub fn standing(self, list: &VerifiedList, known: &Known) -> ListStanding {
+    pub fn standing(self, list: &VerifiedList, known: &KnownVoterRule) -> ListStanding {
         ListStanding::of(list, known, self.max_age.map(MaxAge).unwrap_or_default(), comity_system::now())
     }
 }
 
 impl ComparedOption {
     /// What a reader knows of a file that has its own genesis.
-    pub fn with_memory(&self, session: &Session<'_>, genesis: &Genesis) -> Known {
+    pub fn with_memory(&self, session: &Session<'_>, genesis: &Genesis) -> KnownVoterRule {
         let memory = session.state_folder().map(|state| VerifiedPositions::of(&state, genesis).read());
-        Known { memory: memory.unwrap_or_default(), ..Known::compared(self.compared.iter().copied()) }
+        KnownVoterRule { memory: memory.unwrap_or_default(), ..KnownVoterRule::compared(self.compared.iter().copied()) }
     }
 
     /// What a reader knows of the file or folder `checked`. `genesis_file` may have a starting point beside it.
@@ -58,7 +58,7 @@ impl ComparedOption {
         session: &mut Session<'_>,
         (genesis, genesis_file): (&Genesis, &Path),
         checked: &Path,
-    ) -> Result<Known, Failure> {
+    ) -> Result<KnownVoterRule, Failure> {
         let mut known = self.with_memory(session, genesis);
         let file = starting_point_file(genesis_file);
         let shown = file.display();
@@ -83,7 +83,7 @@ fn is_within(file: &Path, checked: &Path) -> bool {
 
 impl OlderOption {
     /// Refuses a list that must not be used as the current one, unless `--allow-older` was given.
-    pub fn check(self, dir: &Path, list: &VerifiedList, known: &Known) -> Result<(), Failure> {
+    pub fn check(self, dir: &Path, list: &VerifiedList, known: &KnownVoterRule) -> Result<(), Failure> {
         verdict::ensure_reaches_start(dir, list, known)?;
         if self.allow_older { Ok(()) } else { Ok(verdict::ensure_todays(dir, list)?) }
     }

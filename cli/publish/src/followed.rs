@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::thread::{self, JoinHandle};
 
-use comity_core::list::export::{CheckedBefore, Known, UnprovenExport};
+use comity_core::list::export::{CheckedBefore, KnownVoterRule, UnprovenExport};
 use comity_core::members::genesis::Genesis;
 
 use crate::error::PublishError;
@@ -17,7 +17,7 @@ use crate::replaced::PublicationCache;
 #[derive(Debug)]
 pub struct FollowedList {
     genesis: Arc<Genesis>,
-    known: Known,
+    known: KnownVoterRule,
     proven: Option<ProvenList>,
     /// The part of the list that was already verified, if known.
     checked: Option<CheckedBefore>,
@@ -25,12 +25,12 @@ pub struct FollowedList {
 
 impl FollowedList {
     /// `checked` is the part of the list that this machine has already verified.
-    pub fn new(genesis: &Arc<Genesis>, known: Known, checked: Option<CheckedBefore>) -> Self {
+    pub fn new(genesis: &Arc<Genesis>, known: KnownVoterRule, checked: Option<CheckedBefore>) -> Self {
         Self { genesis: Arc::clone(genesis), known, proven: None, checked }
     }
 
     /// What the reader knew before it verified the list.
-    pub const fn known(&self) -> &Known {
+    pub const fn known(&self) -> &KnownVoterRule {
         &self.known
     }
 

@@ -6,7 +6,7 @@ use std::sync::{Arc, OnceLock};
 
 use comity_core::list::consolidated_text::{ConsolidatedText, FollowedText};
 use comity_core::list::export::{
-    CheckedBefore, Known, ListExport, PublicEntry, PublishedStatus, UnprovenExport, VerifiedList,
+    CheckedBefore, KnownVoterRule, ListExport, PublicEntry, PublishedStatus, UnprovenExport, VerifiedList,
 };
 use comity_core::list::{Authority, EntryId, EntryTexts, Measure, Publication, PublishedEvent, Statement};
 use comity_core::members::contact::Contact;
@@ -68,7 +68,7 @@ impl ProvenList {
     /// # Errors
     /// The export is not valid.
     pub fn new(bytes: &[u8], genesis: &Arc<Genesis>) -> Result<Self, UnprovenExport> {
-        Self::after(bytes, genesis, &Known::FOUNDERS, None)
+        Self::after(bytes, genesis, &KnownVoterRule::FOUNDERS, None)
     }
 
     /// Verifies an export. Signatures that were checked before are skipped.
@@ -78,7 +78,7 @@ impl ProvenList {
     pub fn after(
         bytes: &[u8],
         genesis: &Arc<Genesis>,
-        known: &Known,
+        known: &KnownVoterRule,
         before: Option<&CheckedBefore>,
     ) -> Result<Self, UnprovenExport> {
         let mut export = ListExport::from_bytes(bytes)?;
@@ -110,7 +110,7 @@ impl ProvenList {
     ///
     /// # Errors
     /// The export is not valid.
-    pub(crate) fn with(mut self, newer: NewerExport, known: &Known) -> Result<Self, UnprovenExport> {
+    pub(crate) fn with(mut self, newer: NewerExport, known: &KnownVoterRule) -> Result<Self, UnprovenExport> {
         let before = self.export.publications.len();
         self.export.publications.extend(newer.publications);
         (self.export.checkpoint, self.bytes) = (newer.checkpoint, newer.bytes);

@@ -7,7 +7,7 @@ use std::io::{self, BufRead as _, BufReader, BufWriter, Read, Seek as _, Write};
 use std::path::Path;
 use std::sync::Arc;
 
-use comity_core::list::export::{Known, UnprovenExport};
+use comity_core::list::export::{KnownVoterRule, UnprovenExport};
 use comity_core::members::genesis::Genesis;
 use comity_core::values::canonical::{self, Hex32, InvalidJson};
 use comity_system::parallel::map_in_parallel;
@@ -106,7 +106,7 @@ pub struct VerifiedFolder {
 ///
 /// # Errors
 /// The first file that differs, with the first line that differs.
-pub fn verify(dir: &Path, genesis: &Arc<Genesis>, known: &Known) -> Result<VerifiedFolder, UnprovenFolder> {
+pub fn verify(dir: &Path, genesis: &Arc<Genesis>, known: &KnownVoterRule) -> Result<VerifiedFolder, UnprovenFolder> {
     let proven = verify_proof(dir, genesis, known)?;
     let found = read_in(dir, INDEX, INDEX_MAX_BYTES)?;
     let edition = edition_of(&found)?;
@@ -138,7 +138,7 @@ pub fn verify(dir: &Path, genesis: &Arc<Genesis>, known: &Known) -> Result<Verif
 ///
 /// # Errors
 /// It cannot be read, or is not proven.
-pub fn verify_proof(dir: &Path, genesis: &Arc<Genesis>, known: &Known) -> Result<ProvenList, UnprovenFolder> {
+pub fn verify_proof(dir: &Path, genesis: &Arc<Genesis>, known: &KnownVoterRule) -> Result<ProvenList, UnprovenFolder> {
     let failed = |source| UnprovenFolder::Io { file: dir.display().to_string(), source };
     if let Some(file) = first_special_file(dir).map_err(failed)? {
         return Err(UnprovenFolder::SpecialFile(file.display().to_string()));
@@ -308,7 +308,7 @@ mod tests {
         let genesis = Arc::new(Genesis::from_bytes(sample.genesis).unwrap());
         let proven = ProvenList::new(sample.proof, &genesis).unwrap();
         publish(dir, &proven.with_edition(edition), How { pages, ..How::default() }).unwrap();
-        let verified = verify(dir, &genesis, &Known::FOUNDERS).unwrap();
+        let verified = verify(dir, &genesis, &KnownVoterRule::FOUNDERS).unwrap();
         let expected = if pages == Pages::With { (12, true) } else { (edition.number(), false) };
         assert_eq!((verified.index.edition_number(), verified.pages_proven), expected);
         sha256_of(&dir.join(file)).unwrap().to_string()
@@ -354,7 +354,7 @@ mod tests {
 
         let listed = std::fs::read_to_string(dir.join(PAGES)).unwrap();
         std::fs::write(dir.join(PAGES), listed.replace("edition 12, site 1\n", "edition 12, site 99\n")).unwrap();
-        let verified = verify(dir, &genesis, &Known::FOUNDERS).unwrap();
+        let verified = verify(dir, &genesis, &KnownVoterRule::FOUNDERS).unwrap();
         assert_eq!((verified.pages, verified.pages_proven), (listed.lines().count() - 1, false));
         assert_eq!(published(Pages::Without), without);
     }

@@ -4,7 +4,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use comity_core::list::entry_graph::{EndStatus, EntryGraph};
-use comity_core::list::export::{Known, Older, PublicEntry, PublishedStatus, VerifiedList};
+use comity_core::list::export::{KnownVoterRule, Older, PublicEntry, PublishedStatus, VerifiedList};
 use comity_core::list::{EntryId, Ground};
 use comity_core::members::genesis::Genesis;
 use comity_core::subjects::subject::state_name;
@@ -95,7 +95,7 @@ impl<'a> ProvenDossier<'a> {
         received: &'a ReceivedDossier<'a>,
         signed: &'a Signed,
         genesis: &'a Arc<Genesis>,
-        mut known: Known,
+        mut known: KnownVoterRule,
         todays: Option<TodaysList<'a>>,
         now: Timestamp,
     ) -> Result<Self, Refusal> {
@@ -273,7 +273,7 @@ fn own_proof(
     received: &ReceivedDossier<'_>,
     signed: &Signed,
     genesis: &Arc<Genesis>,
-    known: &Known,
+    known: &KnownVoterRule,
 ) -> Result<VerifiedList, Refusal> {
     let proof = received.proof(genesis, known)?;
     signed.check_proof(&proof).map_err(|error| unproven(received.path, error))?;

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use comity_core::list::export::{Known, KnownAs, KnownSigners, ListDigest, UnprovenExport, VerifiedList};
+use comity_core::list::export::{KnownAs, KnownSigners, KnownVoterRule, ListDigest, UnprovenExport, VerifiedList};
 use comity_core::members::genesis::Genesis;
 use comity_core::subjects::subject::state_name;
 use comity_core::values::canonical::{self, Hex32};
@@ -57,7 +57,7 @@ pub fn ensure_todays(file: &Path, list: &VerifiedList) -> Result<(), Refusal> {
 
 /// Refuses a list that ends before the starting point, unless it is a part of one that the reader has verified. Two
 /// founders can forge such a list, so no option accepts it.
-pub fn ensure_reaches_start(file: &Path, list: &VerifiedList, known: &Known) -> Result<(), Refusal> {
+pub fn ensure_reaches_start(file: &Path, list: &VerifiedList, known: &KnownVoterRule) -> Result<(), Refusal> {
     let is_short = |start: &ListDigest| list.older.is_some() && list.size < start.size;
     let Some(start) = known.starting_point.filter(is_short) else { return Ok(()) };
     if known.memory.has(list.digest()) == Some(true) {
@@ -68,7 +68,7 @@ pub fn ensure_reaches_start(file: &Path, list: &VerifiedList, known: &Known) -> 
 }
 
 /// That the starting point in this file contradicts the reader's memory.
-pub fn contradiction(file: &Path, known: &Known) -> Option<Caveat> {
+pub fn contradiction(file: &Path, known: &KnownVoterRule) -> Option<Caveat> {
     let file = file.display();
     let message = format!("{file} contradicts the list that this machine has verified. One of the two is forged");
     (known.memory.has(known.starting_point?) == Some(false)).then(|| Caveat::new(message, Advice::Compare))

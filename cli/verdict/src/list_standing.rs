@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use comity_core::list::export::{Known, VerifiedList};
+use comity_core::list::export::{KnownVoterRule, VerifiedList};
 use comity_core::members::genesis::Genesis;
 use comity_core::{Timestamp, counted};
 use comity_names::list_age::FRESH_DAYS;
@@ -41,7 +41,7 @@ pub enum ListDoubt {
 
 impl ListDoubt {
     /// The doubts about the entries of a list that was verified with `known`.
-    pub fn of(list: &VerifiedList, known: &Known, max_age: MaxAge, now: Timestamp) -> Vec<Self> {
+    pub fn of(list: &VerifiedList, known: &KnownVoterRule, max_age: MaxAge, now: Timestamp) -> Vec<Self> {
         let is_contradicted = known.starting_point.is_some_and(|start| known.memory.has(start) == Some(false));
         let doubts = [
             (is_contradicted && list.overruled.is_empty()).then_some(Self::ContradictedStart),
@@ -89,7 +89,7 @@ pub struct ListStanding {
 }
 
 impl ListStanding {
-    pub fn of(list: &VerifiedList, known: &Known, max_age: MaxAge, now: Timestamp) -> Self {
+    pub fn of(list: &VerifiedList, known: &KnownVoterRule, max_age: MaxAge, now: Timestamp) -> Self {
         Self { doubts: ListDoubt::of(list, known, max_age, now), is_older: list.older.is_some() }
     }
 

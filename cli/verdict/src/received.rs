@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use comity_core::counted;
-use comity_core::list::export::{Known, ListExport, VerifiedList};
+use comity_core::list::export::{KnownVoterRule, ListExport, VerifiedList};
 use comity_core::members::genesis::Genesis;
 use comity_core::records::bag::{PayloadFile, payload_sha256, tag_unlike_a_new_bags};
 use comity_dossier::{
@@ -101,7 +101,7 @@ impl<'a> ReceivedDossier<'a> {
         }
     }
 
-    pub(crate) fn proof(&self, genesis: &Arc<Genesis>, known: &Known) -> Result<VerifiedList, Refusal> {
+    pub(crate) fn proof(&self, genesis: &Arc<Genesis>, known: &KnownVoterRule) -> Result<VerifiedList, Refusal> {
         let file = self.path.join("data").join(PROOF);
         let mut proof: Box<dyn BufRead> = match self.unzipped.get(PROOF) {
             Some(bytes) => Box::new(bytes.as_slice()),

@@ -33,7 +33,7 @@ use crate::recorded_stream::RecordedStream;
 use crate::revocations::Revocations;
 use crate::standard;
 use crate::status;
-use crate::table::{self, Listener, Recording, Rpc};
+use crate::table::{self, Listener, RecordingRule, Rpc};
 
 /// The lowest limit of concurrent calls for a member.
 const SHARE_MIN: usize = 16;
@@ -130,21 +130,21 @@ where
 
 /// Whether a call is refused while the access log cannot be written.
 fn needs_log(rpc: &Rpc) -> bool {
-    rpc.recording != Recording::ByConnection || rpc.ends_with_log
+    rpc.recording != RecordingRule::ByConnection || rpc.ends_with_log
 }
 
 /// Whether a call can give records or texts away, so that it waits for revocations that this node may have missed.
 fn needs_revocations(rpc: &Rpc) -> bool {
-    rpc.recording != Recording::ByConnection && !rpc.while_held
+    rpc.recording != RecordingRule::ByConnection && !rpc.while_held
         || matches!(rpc.name, "ConsensusService/ReadCommands" | "TaskService/ListTasks")
 }
 
 /// Whether a call is counted and gets no leaf of its own.
 fn is_counted(rpc: &Rpc, outcome: Outcome, touched: &[AccessedResource]) -> bool {
     match rpc.recording {
-        Recording::EachCall => false,
-        Recording::ByConnection => true,
-        Recording::Routine => outcome == Outcome::Allowed && touched.is_empty(),
+        RecordingRule::EachCall => false,
+        RecordingRule::ByConnection => true,
+        RecordingRule::Routine => outcome == Outcome::Allowed && touched.is_empty(),
     }
 }
 
@@ -174,7 +174,7 @@ impl AccessLayerState {
             self.node.access_log.wait_if_recovering().await;
         }
         // Before the handler, so that a person's first call already tells them of an older key.
-        if row.is_none_or(|rpc| rpc.recording == Recording::EachCall) {
+        if row.is_none_or(|rpc| rpc.recording == RecordingRule::EachCall) {
             caller.record_connection(&self.node).await;
         }
         let mut admitted = self.admit(row, &info, &path);

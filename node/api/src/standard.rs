@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::messages::rpc::{Admits, Listener, RPCS, Recording, Rpc};
+use comity_core::messages::rpc::{Admits, Listener, RPCS, RecordingRule, Rpc};
 use tonic::service::Routes;
 use tonic_reflection::server::Builder;
 
@@ -10,7 +10,7 @@ use tonic_reflection::server::Builder;
 const CHECK: Rpc = Rpc {
     name: "Health/Check",
     admits: Admits::Importers,
-    recording: Recording::ByConnection,
+    recording: RecordingRule::ByConnection,
     ..*Rpc::named("NodeService/GetNodeStatus")
 };
 const REFLECTION: Rpc = Rpc { name: "ServerReflection/ServerReflectionInfo", ..CHECK };

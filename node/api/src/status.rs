@@ -9,7 +9,7 @@ use comity_app::{AppError, ServingState};
 use comity_core::members::pins::{FINGERPRINT, NotAdmitted, Restriction};
 use comity_core::messages::reason::{APPROVAL_KEY, MAY_HAVE_TAKEN_EFFECT, MAY_HAVE_TAKEN_EFFECT_TEXT, Reason};
 use comity_core::values::code::{Code as _, RawCode};
-use comity_core::values::violation::{Explained, MORE_VIOLATIONS, argument_prefix};
+use comity_core::values::violation::{ExplainedProblem, MORE_VIOLATIONS, argument_prefix};
 use comity_core::{FieldViolation, Role, Violations};
 use comity_identity::Peer;
 use tonic::{Code, Status};
@@ -88,7 +88,7 @@ pub(crate) fn renamed(error: AppError, field: &str, name: &str) -> Status {
 }
 
 /// One field of a request is invalid.
-pub(crate) fn field(field: &str, problem: impl Into<Explained>) -> Status {
+pub(crate) fn field(field: &str, problem: impl Into<ExplainedProblem>) -> Status {
     invalid(&Violations::one(field, problem))
 }
 

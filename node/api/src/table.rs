@@ -1,6 +1,6 @@
 //! Finds the row of a request in the table of RPCs. The tests tie that table to the proto files and to `docs/calls.md`.
 
-pub use comity_core::messages::rpc::{Listener, RPCS, Recording, Rpc};
+pub use comity_core::messages::rpc::{Listener, RPCS, RecordingRule, Rpc};
 
 /// The row of a request path such as `/comity.v1.ListService/GetEntry` on a listener.
 pub fn find(listener: Listener, path: &str) -> Option<&'static Rpc> {
@@ -54,7 +54,7 @@ mod tests {
         assert!(find(Listener::Operator, "/comity.v1.PeerService/Exchange").is_none());
         assert!(find(Listener::Operator, "/comity.v1.ListService/getentry").is_none());
         for path in ["/grpc.health.v1.Health/Check", "/grpc.reflection.v1.ServerReflection/ServerReflectionInfo"] {
-            assert_eq!(find(Listener::Operator, path).unwrap().recording, Recording::ByConnection);
+            assert_eq!(find(Listener::Operator, path).unwrap().recording, RecordingRule::ByConnection);
             assert!(find(Listener::Peer, path).is_none());
         }
     }

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use comity_app::{AppError, Node, ServingState};
 use comity_core::MemberId;
-use comity_core::audit::access::witness::Opening;
+use comity_core::audit::access::witness::OpeningLeaf;
 use comity_core::members::roster::Voter;
 use comity_core::messages::peer_problem::WitnessProblem;
 use comity_core::messages::warning::Warning;
@@ -306,7 +306,7 @@ async fn offer_to(
     Err(CosignFailure::Refused(WitnessProblem::NotCosigned))
 }
 
-fn opening(opening: Opening) -> v1::AccessLogOpening {
+fn opening(opening: OpeningLeaf) -> v1::AccessLogOpening {
     let leaf = v1::AccessLeaf {
         leaf: opening.n,
         salt: opening.leaf.salt.0.to_vec(),

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use comity_consensus::{Consensus, WitnessedHead};
-use comity_core::audit::access::witness::{Offered, Opening, Unwitnessed};
+use comity_core::audit::access::witness::{OfferedCheckpoint, OpeningLeaf, WitnessRefusal};
 use comity_core::members::genesis::Genesis;
 use comity_core::signatures::checkpoint::{InvalidCheckpoint, SignedCheckpoint};
 use comity_core::signatures::merkle;
@@ -33,7 +33,7 @@ pub struct OfferedHead {
     /// The consistency proof from there.
     pub consistency: Vec<Hex32>,
     /// The leaves that began its incarnation and earlier ones.
-    pub openings: Vec<Opening>,
+    pub openings: Vec<OpeningLeaf>,
 }
 
 /// The result of checking an offered head.
@@ -122,7 +122,7 @@ impl Witness {
         let OfferedHead { old_size, consistency, mut openings, .. } = offered;
         let keys = self.members.node_keys_ever(member);
         openings.retain(|opening| heads::declares_loss(opening, &keys));
-        let offered = Offered {
+        let offered = OfferedCheckpoint {
             head: note.checkpoint.clone(),
             incarnation,
             old_size,
@@ -140,7 +140,7 @@ impl Witness {
                 Ok(HeadCheckResult::Taken(head))
             }
             Witnessed::Refused(why, known) => {
-                if why == Unwitnessed::WentBack {
+                if why == WitnessRefusal::WentBack {
                     tracing::warn!(%member, size = head.size, origin = head.origin, "a member's access log offers less than it had come to");
                 }
                 if why.is_evidence() {

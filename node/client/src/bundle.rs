@@ -4,7 +4,7 @@ use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
 use comity_core::audit::access::bundle::{
-    BundleVerifier, HEADER_MAX_BYTES, Header, InvalidBundle, LeafBytes, NOTE_MAX_BYTES, OLDER_MAX, Proven,
+    BundleContents, BundleVerifier, HEADER_MAX_BYTES, Header, InvalidBundle, LeafBytes, NOTE_MAX_BYTES, OLDER_MAX,
 };
 use comity_core::audit::access::{Attested, LogRoster, Unattested};
 use comity_core::values::canonical::Hex32;
@@ -26,7 +26,7 @@ pub struct Trust {
 #[derive(Debug, Clone)]
 pub struct VerifiedBundle {
     /// What the leaves prove, if the signatures are trusted.
-    pub proven: Proven,
+    pub proven: BundleContents,
     /// The valid signatures. The caller must decide whether they are enough.
     pub attested: Attested,
 }

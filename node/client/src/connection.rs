@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use comity_core::list::export::Known;
+use comity_core::list::export::KnownVoterRule;
 use comity_core::members::genesis::{Genesis, RosterMember};
 use comity_core::messages::rpc::Rpc;
 use comity_core::values::canonical::Hex32;
@@ -46,7 +46,7 @@ pub struct Node {
     ending: Option<CertificateEnding>,
     signing_key: Option<PathBuf>,
     request_id: Option<String>,
-    known: Arc<Known>,
+    known: Arc<KnownVoterRule>,
 }
 
 /// Settings for each call.
@@ -166,7 +166,7 @@ impl Node {
             })?;
         let calls = ObservedCalls::new(InterceptedService::new(channel, calling), freshness, first_failure);
         let signing_key = context.signing_key.clone();
-        let (genesis, known) = (Arc::new(genesis), Arc::new(Known::FOUNDERS));
+        let (genesis, known) = (Arc::new(genesis), Arc::new(KnownVoterRule::FOUNDERS));
         Ok(Self { calls, genesis, row, caller, ending, signing_key, request_id: None, known })
     }
 
@@ -205,18 +205,18 @@ impl Node {
             ending,
             signing_key: None,
             request_id: None,
-            known: Arc::new(Known::OWN_NODE),
+            known: Arc::new(KnownVoterRule::OWN_NODE),
         }
     }
 
     /// The same connection for a reader that knows more of the list than its founders.
     #[must_use]
-    pub fn knowing(self, known: Known) -> Self {
+    pub fn knowing(self, known: KnownVoterRule) -> Self {
         Self { known: Arc::new(known), ..self }
     }
 
     /// What a list is verified with if the node is not trusted, as in an audit.
-    pub fn known(&self) -> &Known {
+    pub fn known(&self) -> &KnownVoterRule {
         &self.known
     }
 

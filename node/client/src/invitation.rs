@@ -6,7 +6,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use comity_core::list::export::{
-    InvitationHeader, Inviter, Known, ListExport, ReadError, ReplayedList, UnprovenExport,
+    InvitationHeader, Inviter, KnownVoterRule, ListExport, ReadError, ReplayedList, UnprovenExport,
 };
 use comity_core::members::genesis::Genesis;
 use comity_core::values::canonical::Hex32;
@@ -55,8 +55,12 @@ pub async fn write(node: &Node, path: &Path) -> Result<(ReplayedList, u64), NoIn
     let genesis = String::from_utf8(genesis).ok().filter(is_ours).ok_or(NoInvitation::OtherGenesis)?;
     let mut export = BufReader::new(export);
     export.rewind()?;
-    let list =
-        ListExport::replay_from(&mut export, &Arc::new(node.genesis().clone()), &Known::OWN_NODE, &temporary_file)?;
+    let list = ListExport::replay_from(
+        &mut export,
+        &Arc::new(node.genesis().clone()),
+        &KnownVoterRule::OWN_NODE,
+        &temporary_file,
+    )?;
     let endpoint = list.state.roster().get(node.member()).map_or(node.row(), |own| &own.row).endpoint.clone();
     let inviter = Inviter { member: node.member(), endpoint };
     let header = InvitationHeader { format: InvitationHeader::FORMAT.to_owned(), inviter, genesis };
@@ -75,7 +79,7 @@ pub struct Invitation {
     pub genesis: Arc<Genesis>,
     pub list: ReplayedList,
     /// What it was verified with.
-    pub known: Known,
+    pub known: KnownVoterRule,
     file: File,
 }
 
@@ -97,7 +101,7 @@ impl Invitation {
     ///
     /// # Errors
     /// The first problem.
-    pub fn read(path: &Path, known: impl FnOnce(&Genesis) -> Known) -> Result<Self, InvalidInvitation> {
+    pub fn read(path: &Path, known: impl FnOnce(&Genesis) -> KnownVoterRule) -> Result<Self, InvalidInvitation> {
         let file = File::open(path).map_err(ReadError::from)?;
         let InvitationHeader { format, inviter, genesis } = InvitationHeader::read(&mut from_start(&file)?)?;
         if format != InvitationHeader::FORMAT {
@@ -148,7 +152,7 @@ mod tests {
             let mut file = ListWriter::create(&path).unwrap();
             header.write(&mut &*export, &mut file).unwrap();
             file.finish().unwrap();
-            Invitation::read(&path, |_| Known::FOUNDERS)
+            Invitation::read(&path, |_| KnownVoterRule::FOUNDERS)
         };
         let (voters, export) =
             (history.federation.voters(), |cosigners: &[_]| history.export(Depth::Members, cosigners).to_bytes());
@@ -160,7 +164,7 @@ mod tests {
         let bytes = fs::read(&path).unwrap();
         fs::write(&path, &bytes[..bytes.len() * 3 / 4]).unwrap();
         assert!(matches!(
-            Invitation::read(&path, |_| Known::FOUNDERS),
+            Invitation::read(&path, |_| KnownVoterRule::FOUNDERS),
             Err(InvalidInvitation::Read(ReadError::Json(_)))
         ));
     }

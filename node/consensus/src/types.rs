@@ -4,7 +4,9 @@ use std::fmt;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use comity_core::list::{Accepted, Checked, ListState, Refusal, Submission, check_accepted, check_submission};
+use comity_core::list::{
+    AcceptedCommand, CheckedCommand, ListState, Refusal, Submission, check_accepted, check_submission,
+};
 use comity_core::members::roster::Keyring;
 use comity_core::signatures::merkle;
 use comity_core::values::canonical::Hex32;
@@ -41,7 +43,7 @@ pub(crate) struct Command(Arc<CommandInner>);
 struct CommandInner {
     submission: Submission,
     source: Source,
-    checked: OnceLock<Result<Checked, Refusal>>,
+    checked: OnceLock<Result<CheckedCommand, Refusal>>,
     text_digest: OnceLock<Hex32>,
 }
 
@@ -138,7 +140,7 @@ impl Command {
     /// pass as [`Source::Settled`] if it is committed according to the leader or is a leaf already. A text is only erased after its command
     /// is committed, so an honest leader sends all others with their text. If a lying leader leaves one out, this node asks the others for
     /// it (`texts.rs`). The list is the same in both cases, because applying does not use the text.
-    pub(crate) fn check(&self, keys: &Keys) -> Result<&Checked, &Refusal> {
+    pub(crate) fn check(&self, keys: &Keys) -> Result<&CheckedCommand, &Refusal> {
         let check = || {
             let checked = match self.0.source {
                 Source::Arriving => check_submission(keys.federation, &self.0.submission),
@@ -178,7 +180,7 @@ impl fmt::Display for Command {
 #[derive(Debug, Clone)]
 pub(crate) enum Outcome {
     /// A command was accepted or refused.
-    Decided(Result<Accepted, Refusal>),
+    Decided(Result<AcceptedCommand, Refusal>),
     /// The entry had no command.
     NoCommand,
 }

@@ -38,7 +38,7 @@ pub use case::{
     Case, CaseId, Delisting, InvalidCaseId, LaterAnnulment, entry_of_ballot, entry_of_proposal, is_ballot_of_annulled,
     is_proposal_of_annulled,
 };
-pub use checked::{Checked, check_accepted, check_own, check_submission};
+pub use checked::{CheckedCommand, check_accepted, check_own, check_submission};
 pub use command::{
     Acknowledge, AttachMeasure, AttestTime, BallotId, COMMAND_NAMES, ChangeContact, Choice, Command, CommandId,
     EndMeasure, EnrollPerson, ExtendHold, Ground, Hold, InvalidChoice, InvalidCommandId, InvalidGround,
@@ -58,7 +58,7 @@ pub use refusal::Refusal;
 pub use reverse_silence::ReverseSilence;
 pub use shown_measure::ShownMeasure;
 pub use silence::{Acknowledged, Clock, Hold as PlacedHold, HoldEnd, SilenceState};
-pub use state::{Accepted, Event, Evidence, ListState};
+pub use state::{AcceptedCommand, Event, Evidence, ListState};
 pub use stored_state::InvalidState;
 pub use used_ids::UsedId;
 pub use verdict::Rejection;

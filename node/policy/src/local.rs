@@ -1,6 +1,6 @@
 //! The decision for the node's own people.
 
-use comity_core::records::clearance::{Clearance, Lacking};
+use comity_core::records::clearance::{Clearance, MissingClearance};
 use comity_core::sharing::release::{HardRule, RecordHeader, ReleaseLevel};
 use comity_core::{MemberId, Role, Timestamp};
 
@@ -60,8 +60,8 @@ pub fn decide_local(
     }
     let (allow, because) = match clearance.lacks(header.tier, &header.marking) {
         None => (true, role.as_str()),
-        Some(Lacking::Tier) => (false, "clearance"),
-        Some(Lacking::Compartment) => (false, "compartment"),
+        Some(MissingClearance::Tier) => (false, "clearance"),
+        Some(MissingClearance::Compartment) => (false, "compartment"),
     };
     Decision { allow, because: vec![format!("local:{because}")], until }
 }

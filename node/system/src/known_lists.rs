@@ -11,7 +11,7 @@ use std::sync::Arc;
 use std::{fs, io};
 
 use comity_core::list::EntryId;
-use comity_core::list::export::{InvalidStartingPoint, Known, ListDigest, Memory, StartingPoint};
+use comity_core::list::export::{InvalidStartingPoint, KnownVoterRule, ListDigest, Memory, StartingPoint};
 use comity_core::members::genesis::Genesis;
 use comity_core::text::unicode::in_utf_8;
 use comity_core::values::canonical::Hex32;
@@ -78,10 +78,10 @@ pub fn read_starting_point(file: &Path, genesis: &Genesis) -> Result<Option<List
 
 /// What a person at a desk knows of the list. A damaged starting point is left out: the commands that are given a list
 /// report it.
-pub fn known_at_desk(state_folder: Option<&Path>, genesis_file: &Path, genesis: &Genesis) -> Known {
+pub fn known_at_desk(state_folder: Option<&Path>, genesis_file: &Path, genesis: &Genesis) -> KnownVoterRule {
     let memory = state_folder.map(|state| VerifiedPositions::of(state, genesis).read()).unwrap_or_default();
     let starting_point = read_starting_point(&starting_point_file(genesis_file), genesis).ok().flatten();
-    Known { memory, starting_point, ..Known::FOUNDERS }
+    KnownVoterRule { memory, starting_point, ..KnownVoterRule::FOUNDERS }
 }
 
 /// The file with the compared digests of a node's list, one on each line. A node has no state folder.
@@ -90,10 +90,10 @@ pub fn compared_file(list: &Path) -> PathBuf {
 }
 
 /// What a node knows of its list: the digests in [`compared_file`], or the founders if there are none.
-pub fn known_beside(list: &Path) -> io::Result<Known> {
+pub fn known_beside(list: &Path) -> io::Result<KnownVoterRule> {
     let bytes = read_if_any(&compared_file(list))?.unwrap_or_default();
     let digests: Result<Vec<_>, _> = String::from_utf8_lossy(&bytes).split_whitespace().map(str::parse).collect();
-    digests.map(Known::compared).map_err(io::Error::other)
+    digests.map(KnownVoterRule::compared).map_err(io::Error::other)
 }
 
 fn read_if_any(file: &Path) -> io::Result<Option<Vec<u8>>> {

@@ -7,7 +7,7 @@ use std::io::{self, BufRead, BufWriter, Write};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use comity_core::list::export::{Known, ListExport, TemporaryFile, UnprovenExport, VerifiedList};
+use comity_core::list::export::{KnownVoterRule, ListExport, TemporaryFile, UnprovenExport, VerifiedList};
 use comity_core::members::genesis::Genesis;
 use flate2::Compression;
 use flate2::write::GzEncoder;
@@ -25,7 +25,11 @@ pub fn open(path: &Path) -> Result<Box<dyn BufRead>, Unreadable> {
 }
 
 /// Verifies an export while it is read.
-pub fn verify(export: &mut dyn BufRead, genesis: &Arc<Genesis>, known: &Known) -> Result<VerifiedList, UnprovenExport> {
+pub fn verify(
+    export: &mut dyn BufRead,
+    genesis: &Arc<Genesis>,
+    known: &KnownVoterRule,
+) -> Result<VerifiedList, UnprovenExport> {
     ListExport::verify_from(export, genesis, known, &temporary_file)
 }
 
@@ -111,7 +115,8 @@ mod tests {
         let verified = |bytes: &[u8]| {
             let path = folder.path().join("copy");
             fs::write(&path, bytes).unwrap();
-            verify(&mut open(&path).unwrap(), &history.federation.genesis, &Known::FOUNDERS).map(|list| list.size)
+            verify(&mut open(&path).unwrap(), &history.federation.genesis, &KnownVoterRule::FOUNDERS)
+                .map(|list| list.size)
         };
         let marked = format!("\u{feff}{text}");
         let utf_16: Vec<u8> = marked.encode_utf16().flat_map(u16::to_le_bytes).collect();

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use clap::Args;
 use comity_core::list::EntryId;
 use comity_core::list::entry_graph::{EndStatus, EntryGraph};
-use comity_core::list::export::Known;
+use comity_core::list::export::KnownVoterRule;
 use comity_core::values::edtf::DateRange;
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
@@ -69,7 +69,7 @@ pub(super) async fn run(session: &mut Session<'_>, options: NetworkOptions) -> R
         }
         None => {
             let export = export::collect(session).await?.map_err(|failure| *failure)?;
-            let verified = list_file::verify(&mut export.as_slice(), &genesis, &Known::OWN_NODE);
+            let verified = list_file::verify(&mut export.as_slice(), &genesis, &KnownVoterRule::OWN_NODE);
             proven(Path::new("the node's list"), &genesis, verified)?
         }
     };

@@ -7,7 +7,7 @@ mod watch;
 
 use std::sync::Arc;
 
-use comity_core::list::export::Known;
+use comity_core::list::export::KnownVoterRule;
 use comity_offline::failure::Failure;
 pub(super) use comity_offline::list::stable_path;
 use comity_offline::output::in_shell;
@@ -31,7 +31,7 @@ pub(super) async fn run(session: &mut Session<'_>, options: PublishOptions) -> R
     let genesis = Arc::new(read_genesis(&genesis_path)?);
     let known = match &options.from {
         Some(file) => options.compared.known(session, (&genesis, &genesis_path), file)?,
-        None => Known::OWN_NODE,
+        None => KnownVoterRule::OWN_NODE,
     };
     let mut list =
         FollowedList::new(&genesis, known, checked::list(session, &genesis).as_deref().and_then(checked::read));

@@ -5,7 +5,7 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use comity_core::list::export::{Known, UnprovenExport, VerifiedList};
+use comity_core::list::export::{KnownVoterRule, UnprovenExport, VerifiedList};
 use comity_core::members::genesis::Genesis;
 use comity_publish::{ProvenList, UnprovenFolder, VerifiedFolder};
 use comity_system::file::read_bounded;
@@ -19,7 +19,7 @@ use crate::output::in_shell;
 use crate::verdicts::advised;
 
 /// Verifies the file of an export.
-pub fn proven_file(file: &Path, genesis: &Arc<Genesis>, known: &Known) -> Result<VerifiedList, Failure> {
+pub fn proven_file(file: &Path, genesis: &Arc<Genesis>, known: &KnownVoterRule) -> Result<VerifiedList, Failure> {
     proven(file, genesis, list_file::verify(&mut list_file::open(file)?, genesis, known))
 }
 
@@ -29,7 +29,7 @@ pub fn proven<T>(file: &Path, genesis: &Genesis, result: Result<T, UnprovenExpor
 }
 
 /// Verifies a published folder. The error names the file that does not match the proof.
-pub fn proven_folder(dir: &Path, genesis: &Arc<Genesis>, known: &Known) -> Result<VerifiedFolder, Failure> {
+pub fn proven_folder(dir: &Path, genesis: &Arc<Genesis>, known: &KnownVoterRule) -> Result<VerifiedFolder, Failure> {
     comity_publish::verify(dir, genesis, known).map_err(|unproven| unproven_folder(dir, genesis, unproven))
 }
 
@@ -41,7 +41,7 @@ pub enum ProvenEntries {
 }
 
 impl ProvenEntries {
-    pub fn of(dir: &Path, genesis: &Arc<Genesis>, known: &Known) -> Result<Self, Failure> {
+    pub fn of(dir: &Path, genesis: &Arc<Genesis>, known: &KnownVoterRule) -> Result<Self, Failure> {
         let proven = match comity_publish::verify(dir, genesis, known) {
             Err(UnprovenFolder::Edition(edition)) => {
                 comity_publish::verify_proof(dir, genesis, known).map(|it| Self::OnlyProof(Box::new(it), Some(edition)))
@@ -52,7 +52,7 @@ impl ProvenEntries {
     }
 
     /// Reads and verifies a `proof.json` or an export.
-    pub fn of_file(file: &Path, genesis: &Arc<Genesis>, known: &Known) -> Result<Self, Failure> {
+    pub fn of_file(file: &Path, genesis: &Arc<Genesis>, known: &KnownVoterRule) -> Result<Self, Failure> {
         let bytes = read_bounded(file, LIST_MAX_BYTES)?;
         let list = proven(file, genesis, ProvenList::after(&bytes, genesis, known, None))?;
         Ok(Self::OnlyProof(Box::new(list), None))

@@ -9,7 +9,7 @@ use comity_core::list::ShownMeasure;
 use comity_core::list::consolidated_text::MergedDetail;
 use comity_core::list::entry_graph::EntryGraph;
 use comity_core::list::export::{
-    Known, KnownSigners, ListDigest, Older, PublicEntry, PublishedStatus, StateUse, VerifiedList,
+    KnownSigners, KnownVoterRule, ListDigest, Older, PublicEntry, PublishedStatus, StateUse, VerifiedList,
 };
 use comity_core::members::genesis::Genesis;
 use comity_core::values::canonical;
@@ -92,7 +92,7 @@ pub(crate) fn run(session: &mut Session<'_>, options: &VerifyOptions) -> Result<
 fn show(
     session: &mut Session<'_>,
     options: &VerifyOptions,
-    (genesis, known): (&Genesis, &Known),
+    (genesis, known): (&Genesis, &KnownVoterRule),
     list: &VerifiedList,
     folder: Option<&VerifiedFolder>,
 ) -> Result<(), Failure> {
@@ -139,7 +139,7 @@ fn folder_fields(folder: &VerifiedFolder) -> Vec<Field> {
 pub fn accept_as_current(
     session: &mut Session<'_>,
     dir: &Path,
-    (entries, known): (&ProvenEntries, &Known),
+    (entries, known): (&ProvenEntries, &KnownVoterRule),
     older: OlderOption,
 ) -> Result<(), Failure> {
     older.check(dir, entries.proven().list(), known)?;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use clap::{ArgGroup, Args};
 use comity_core::Timestamp;
-use comity_core::list::export::Known;
+use comity_core::list::export::KnownVoterRule;
 use comity_core::members::genesis::Genesis;
 use comity_import::ImportError;
 use comity_screen::{CustomersError, List, ListFile, ListFormat, ListInfo, MaxAge, SPREADSHEET_ADVICE};
@@ -45,7 +45,7 @@ pub(super) struct Folder {
 }
 
 impl Folder {
-    pub(super) fn known(&self, session: &mut Session<'_>) -> Result<Known, Failure> {
+    pub(super) fn known(&self, session: &mut Session<'_>) -> Result<KnownVoterRule, Failure> {
         self.compared.known(session, (&self.genesis, &self.genesis_file), &self.dir)
     }
 }
@@ -70,7 +70,7 @@ impl ListOptions {
         &self,
         session: &mut Session<'_>,
         now: Timestamp,
-        accept: impl FnOnce(&mut Session<'_>, &Path, (&ProvenEntries, &Known)) -> Result<(), Failure>,
+        accept: impl FnOnce(&mut Session<'_>, &Path, (&ProvenEntries, &KnownVoterRule)) -> Result<(), Failure>,
     ) -> Result<Vec<List>, Failure> {
         let mut agreed = None;
         if let Some(folder) = self.folder()? {

@@ -1,7 +1,7 @@
 //! The part of an attack's page that says who had which role, and who was in command.
 
 use comity_core::list::EntryId;
-use comity_core::list::entry_graph::{End, Held, Tie};
+use comity_core::list::entry_graph::{End, LinkOnDate, Tie};
 use comity_core::records::proposal::IncidentMention;
 use comity_core::subjects::attack::{ChainOfCommand, ChainRow};
 
@@ -44,8 +44,8 @@ pub(super) struct Superior {
 }
 
 impl Superior {
-    fn new(tie: &Tie, held: Held, language: Language) -> Self {
-        let doubt = held.words().into_iter().nth(language as usize).filter(|_| held != Held::Yes);
+    fn new(tie: &Tie, held: LinkOnDate, language: Language) -> Self {
+        let doubt = held.words().into_iter().nth(language as usize).filter(|_| held != LinkOnDate::Yes);
         let period = language.period(tie.period);
         Self {
             relation: language.relation(&tie.relation),

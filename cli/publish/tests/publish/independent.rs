@@ -6,7 +6,7 @@ use std::path::Path;
 use std::process::Command;
 
 use comity_core::MemberId;
-use comity_core::list::export::Known;
+use comity_core::list::export::KnownVoterRule;
 use comity_core::list::{Choice, EndMeasure, EntryId, Ground, Motion, ReplaceNode, ReplacedKeys, Submission};
 use comity_core::members::contact::Contact;
 use comity_core::members::rule::{BallotKind, Rule, Rules};
@@ -419,7 +419,7 @@ fn both_verifiers_need_a_compared_digest_where_one_founder_is_left() {
         coalition.history.decide(member("FR"), Motion::Expel { target });
     }
     let export = coalition.history.export(Depth::Public, &[member("FR")]).to_bytes();
-    let mut own = FollowedList::new(&coalition.history.federation.genesis, Known::OWN_NODE, None);
+    let mut own = FollowedList::new(&coalition.history.federation.genesis, KnownVoterRule::OWN_NODE, None);
     publish(&dir, own.prove(export).unwrap(), FILES_ALONE).unwrap();
 
     assert!(coalition.problem(&dir).unwrap().contains("1 of the 3 founders cosigned"));

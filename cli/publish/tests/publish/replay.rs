@@ -8,7 +8,7 @@ use std::path::Path;
 use std::sync::OnceLock;
 
 use comity_core::Timestamp;
-use comity_core::list::export::Known;
+use comity_core::list::export::KnownVoterRule;
 use comity_core::list::{EntryId, Ground, Motion};
 use comity_core::testing::{Depth, Say, member};
 use comity_publish::{FollowedFolder, FollowedList, How, Pages, ProvenList, publish};
@@ -225,7 +225,7 @@ fn somebody(number: usize) -> Value {
 fn follow(mut world: World, how: How, steps: &[Step]) {
     let home = tempfile::tempdir().unwrap();
     let (ours, theirs) = (home.path().join("ours"), home.path().join("theirs"));
-    let list = FollowedList::new(&world.coalition.history.federation.genesis, Known::FOUNDERS, None);
+    let list = FollowedList::new(&world.coalition.history.federation.genesis, KnownVoterRule::FOUNDERS, None);
     let mut followed = (list, FollowedFolder::new(&ours, None));
     world.publish_twice(how, [&ours, &theirs], &mut followed);
     for (number, step) in steps.iter().enumerate() {

@@ -6,7 +6,7 @@ use std::path::Path;
 use std::process::Command;
 
 use calamine::{Data, DataType as _, Reader as _, Xlsx, open_workbook};
-use comity_core::list::export::Known;
+use comity_core::list::export::KnownVoterRule;
 use comity_core::list::{EntryId, Ground};
 use comity_core::members::contact::Contact;
 use comity_core::testing::{Depth, Federation, History, Say, member};
@@ -51,7 +51,7 @@ fn a_large_site_is_the_same_from_every_member_and_has_no_broken_links() {
     let home = tempfile::tempdir().unwrap();
     let (ours, theirs) = (home.path().join("ours"), home.path().join("theirs"));
     let coalition = large_list();
-    let mut list = FollowedList::new(&coalition.history.federation.genesis, Known::FOUNDERS, None);
+    let mut list = FollowedList::new(&coalition.history.federation.genesis, KnownVoterRule::FOUNDERS, None);
     // Each member's node has collected other signatures.
     for (dir, cosigners) in [(&ours, ["FR", "DE"]), (&theirs, ["DE", "CA"])] {
         let export = coalition.history.export(Depth::Public, &cosigners.map(member)).to_bytes();
@@ -294,7 +294,7 @@ fn incremental_and_full_publication_give_the_same_site() {
         ("an address for the public", Box::new(|c| c.write_to("FR", contact.clone()))),
         ("an annulment", Box::new(|c| c.delist(&entries[4], Ground::CourtAnnulment))),
     ];
-    let mut list = FollowedList::new(&coalition.history.federation.genesis, Known::FOUNDERS, None);
+    let mut list = FollowedList::new(&coalition.history.federation.genesis, KnownVoterRule::FOUNDERS, None);
     let mut known: Option<KnownFolder> = None;
     for (what, change) in steps {
         change(&mut coalition);

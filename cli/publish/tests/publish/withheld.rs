@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use comity_core::list::export::{Known, ListExport};
+use comity_core::list::export::{KnownVoterRule, ListExport};
 use comity_core::list::{EntryId, Ground};
 use comity_core::testing::{Depth, member};
 use comity_publish::{FollowedFolder, FollowedList, How, ProvenList, PublishError, publish};
@@ -35,7 +35,7 @@ fn the_name_leaves_a_folder_whose_position_stays() {
     let home = tempfile::tempdir().unwrap();
     let dir = home.path().join("list");
     let (agreed, now, annulled) = lists();
-    let mut list = FollowedList::new(&now.history.federation.genesis, Known::FOUNDERS, None);
+    let mut list = FollowedList::new(&now.history.federation.genesis, KnownVoterRule::FOUNDERS, None);
     let mut folder = FollowedFolder::new(&dir, None);
     let mut publish =
         |export| folder.publish(list.prove(export).unwrap(), How::default()).map(|published| published.index);
@@ -77,7 +77,7 @@ fn with_texts_put_back(now: &Coalition, earlier: &Coalition) -> Vec<u8> {
 fn annulled_texts_that_a_mirror_put_back_are_reported_and_not_published() {
     let home = tempfile::tempdir().unwrap();
     let (agreed, now, annulled) = lists();
-    let mut list = FollowedList::new(&now.history.federation.genesis, Known::FOUNDERS, None);
+    let mut list = FollowedList::new(&now.history.federation.genesis, KnownVoterRule::FOUNDERS, None);
     let mut published = |export, name| {
         let proven = list.prove(export).unwrap();
         publish(&home.path().join(name), proven, How::default()).unwrap();

@@ -14,7 +14,7 @@ use std::fs;
 use std::path::Path;
 
 use comity_core::Timestamp;
-use comity_core::list::export::Known;
+use comity_core::list::export::KnownVoterRule;
 use comity_core::list::{EntryId, Ground, Measure, Motion};
 use comity_core::members::contact::Contact;
 use comity_core::testing::{Depth, Federation, History, Say, measure, member};
@@ -113,7 +113,9 @@ impl Coalition {
 
     /// The verification error of a folder. `None` if it is valid.
     pub fn problem(&self, dir: &Path) -> Option<String> {
-        verify(dir, &self.history.federation.genesis, &Known::FOUNDERS).err().map(|unproven| unproven.to_string())
+        verify(dir, &self.history.federation.genesis, &KnownVoterRule::FOUNDERS)
+            .err()
+            .map(|unproven| unproven.to_string())
     }
 }
 

@@ -9,7 +9,7 @@ use comity_app::{
     ScopeVersion,
 };
 use comity_core::official::gaps::{Gap, GivenParts};
-use comity_core::official::scope::{Preview, RulePreview};
+use comity_core::official::scope::{RulePreview, ScopePreview};
 use comity_core::records::marking::Marking;
 use comity_core::values::canonical;
 use comity_core::{FieldProblem, Violations};
@@ -199,7 +199,9 @@ pub(crate) fn scope_version(version: &ScopeVersion, whole: bool) -> v1::ScopeVer
     }
 }
 
-pub(crate) fn scope_preview(Preview { rules, in_scope, excluded, added, removed }: Preview) -> v1::ScopePreview {
+pub(crate) fn scope_preview(
+    ScopePreview { rules, in_scope, excluded, added, removed }: ScopePreview,
+) -> v1::ScopePreview {
     let rule = |RulePreview { rule, subjects, only_by_this_rule, examples, is_too_broad }| v1::ScopeRulePreview {
         rule,
         subjects,

@@ -3,7 +3,7 @@
 use comity_app::{CosignAnswer, HeadCheckResult, OfferedHead};
 use comity_core::FieldProblem;
 use comity_core::audit::access::AccessLeaf;
-use comity_core::audit::access::witness::{OPENINGS_MAX, Opening};
+use comity_core::audit::access::witness::{OPENINGS_MAX, OpeningLeaf};
 use comity_core::signatures::checkpoint::SignedCheckpoint;
 use comity_core::values::canonical::Hex32;
 use comity_proto::v1;
@@ -38,7 +38,7 @@ fn proof(field: &str, hashes: Vec<Vec<u8>>) -> Result<Vec<Hex32>, Status> {
     hashes.into_iter().map(|bytes| hash(field, bytes)).collect()
 }
 
-fn openings(openings: Vec<v1::AccessLogOpening>) -> Result<Vec<Opening>, Status> {
+fn openings(openings: Vec<v1::AccessLogOpening>) -> Result<Vec<OpeningLeaf>, Status> {
     if openings.len() > OPENINGS_MAX {
         let problem = format!("has {} items: at most {OPENINGS_MAX}, of the latest incarnations", openings.len());
         return Err(status::field("openings", FieldProblem::TooMany { max: OPENINGS_MAX }.explained(problem)));
@@ -46,11 +46,11 @@ fn openings(openings: Vec<v1::AccessLogOpening>) -> Result<Vec<Opening>, Status>
     openings.into_iter().map(opening).collect()
 }
 
-fn opening(opening: v1::AccessLogOpening) -> Result<Opening, Status> {
+fn opening(opening: v1::AccessLogOpening) -> Result<OpeningLeaf, Status> {
     let leaf = opening.leaf.ok_or_else(|| status::field("openings.leaf", FieldProblem::Required))?;
     let n = leaf.leaf;
     let leaf = AccessLeaf { salt: hash("openings.leaf.salt", leaf.salt)?, record: leaf.record, annex: leaf.annex };
-    Ok(Opening { n, leaf, inclusion: proof("openings.inclusion", opening.inclusion)? })
+    Ok(OpeningLeaf { n, leaf, inclusion: proof("openings.inclusion", opening.inclusion)? })
 }
 
 #[tonic::async_trait]

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::path::PathBuf;
 
-use super::{Listener, RPCS, Recording, Rpc};
+use super::{Listener, RPCS, RecordingRule, Rpc};
 
 const ROLES_OF_PEOPLE: usize = 5;
 
@@ -46,8 +46,8 @@ fn notes(rpc: &Rpc) -> String {
         (rpc.while_held, "always".to_owned()),
         (rpc.allowed_when_suspended, "suspended".to_owned()),
         (rpc.allowed_while_needed, "suspended while needed".to_owned()),
-        (rpc.recording == Recording::ByConnection, "counted".to_owned()),
-        (rpc.recording == Recording::Routine, "routine".to_owned()),
+        (rpc.recording == RecordingRule::ByConnection, "counted".to_owned()),
+        (rpc.recording == RecordingRule::Routine, "routine".to_owned()),
         (rpc.deadline_ms != usual_ms, format!("{} s", rpc.deadline_ms / 1_000)),
     ];
     notes.into_iter().filter_map(|(is_so, note)| is_so.then_some(note)).collect::<Vec<_>>().join(", ")

@@ -2,7 +2,7 @@
 
 use comity_core::list::EntryId;
 use comity_core::list::entry_graph::EntryGraph;
-use comity_core::official::gaps::{Removed, RemovedDigests};
+use comity_core::official::gaps::{RemovedDetails, RemovedDigests};
 use comity_core::records::proposal::PublicPart;
 use comity_core::values::canonical::{self, Hex32};
 use comity_store::notes::{NoteKind, StoredNote};
@@ -21,9 +21,9 @@ impl AgreedList {
         entry: &EntryId,
         present: &PublicPart,
         network: &EntryGraph,
-    ) -> Result<Removed, AppError> {
+    ) -> Result<RemovedDetails, AppError> {
         let texts = self.consensus.read(|list| list.entry_texts(entry));
-        let mut removed = Removed::default();
+        let mut removed = RemovedDetails::default();
         for text in texts.digests.iter().take(texts.superseded()) {
             let digests = match self.parsed_text(*text).await? {
                 Some(earlier) => Some(RemovedDigests::of(&earlier, present, network, *text)),

@@ -7,7 +7,7 @@ mod attesting;
 mod before_decision;
 mod schedule;
 
-use comity_core::list::{AttestTime, Checked, Command, ListState, Procedure, Refusal, Submission};
+use comity_core::list::{AttestTime, CheckedCommand, Command, ListState, Procedure, Refusal, Submission};
 use comity_core::{MemberId, Timestamp};
 
 use self::schedule::seconds_between;
@@ -34,7 +34,7 @@ impl AgreedList {
         let keyring = self.members.roster(|roster| std::sync::Arc::clone(roster.keyring()));
         // Verify signatures outside `read`, which blocks the applying of commands.
         let pending = self.consensus.pending_commands().into_iter();
-        let pending: Vec<Checked> = pending.filter_map(|p| p.checked.verify_with(&keyring).ok()).collect();
+        let pending: Vec<CheckedCommand> = pending.filter_map(|p| p.checked.verify_with(&keyring).ok()).collect();
         let missed = self.consensus.read(|list| earliest_missed(list, &pending, time));
         let time = missed.map_or(time, before);
         let member = self.members.member();
@@ -84,7 +84,7 @@ fn current_second() -> Timestamp {
 }
 
 /// Whether an attestation of about this time is on its way. More of them would take the places of the member's votes in the pool.
-fn is_pending(pending: &[Checked], member: MemberId, time: Timestamp) -> bool {
+fn is_pending(pending: &[CheckedCommand], member: MemberId, time: Timestamp) -> bool {
     pending.iter().any(|checked| match checked.command() {
         Command::AttestTime(it) => it.member == member && seconds_between(it.time, time).abs() < PENDING_MAX_S,
         _ => false,
@@ -103,8 +103,8 @@ fn before(due: Timestamp) -> Timestamp {
 }
 
 /// The earliest deadline up to `now` with a pending command that would count if it arrived in time.
-fn earliest_missed(list: &ListState, pending: &[Checked], now: Timestamp) -> Option<Timestamp> {
-    let due = |checked: &Checked| {
+fn earliest_missed(list: &ListState, pending: &[CheckedCommand], now: Timestamp) -> Option<Timestamp> {
+    let due = |checked: &CheckedCommand| {
         let due = list.ballot(&checked.command().ballot()?)?.due().filter(|due| *due <= now)?;
         list.would_count(checked).then_some(due)
     };

@@ -3,7 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use comity_core::list::{BallotState, Entry, EntryId, EntryStatus, ListState, Mergers};
-use comity_core::official::gaps::{EntrySources, Gap, History, Listings, RecordText, Removed, VotedText, compare};
+use comity_core::official::gaps::{
+    EntrySources, Gap, History, Listings, RecordText, RemovedDetails, VotedText, compare,
+};
 use comity_core::records::proposal::PublicPart;
 use comity_core::subjects::subject::SourceRecord;
 use comity_core::values::canonical::Hex32;
@@ -54,7 +56,7 @@ impl OfficialLists {
             let histories = self.histories_of(subjects, entry, part).await?;
             let removed = match entry.is_listed() && !histories.is_empty() {
                 true => self.agreed_list.removed_from(&entry.id, part, &network).await?,
-                false => Removed::default(),
+                false => RemovedDetails::default(),
             };
             let cited = subjects.groups.named_by(&SourceRecord::of_entry(&entry.id));
             let voted = match histories.is_empty() {

@@ -1,6 +1,6 @@
 //! Counts what a scope would bring in, without applying it.
 
-use comity_core::official::scope::{Preview, Scope};
+use comity_core::official::scope::{Scope, ScopePreview};
 use comity_core::subjects::subject::Programme;
 
 use crate::boxed::boxed;
@@ -24,7 +24,7 @@ impl OfficialLists {
     /// # Errors
     /// The scope is invalid, or the lists cannot be read.
     #[boxed]
-    pub async fn preview_scope(&self, document: &[u8]) -> Result<Preview, AppError> {
+    pub async fn preview_scope(&self, document: &[u8]) -> Result<ScopePreview, AppError> {
         let candidate = (!document.is_empty()).then(|| Scope::from_json(document)).transpose();
         let candidate = candidate.map_err(|violations| AppError::from(violations).within("candidate"))?;
         let subjects = self.joined().await?;

@@ -6,7 +6,7 @@ use std::sync::PoisonError;
 
 use comity_consensus::AccessLogMark;
 use comity_core::MemberId;
-use comity_core::audit::access::witness::{OPENINGS_MAX, Opening};
+use comity_core::audit::access::witness::{OPENINGS_MAX, OpeningLeaf};
 use comity_core::members::genesis::Genesis;
 use comity_core::members::roster::Voter;
 use comity_core::signatures::checkpoint::{Checkpoint, InvalidCheckpoint, SignedCheckpoint};
@@ -26,7 +26,7 @@ pub struct Offer {
     pub old_size: u64,
     pub consistency: Vec<Hex32>,
     /// The leaves that began this incarnation and earlier ones.
-    pub openings: Vec<Opening>,
+    pub openings: Vec<OpeningLeaf>,
 }
 
 /// Held for the length of a round of cosigning.
@@ -104,7 +104,7 @@ impl RollbackCheck {
         let mut openings = Vec::new();
         for leaf in log.openings().await.map_err(InternalError::from)?.into_iter().rev().take(OPENINGS_MAX) {
             let inclusion = log.prove_inclusion(head.size, leaf.n).await.map_err(InternalError::from)?;
-            openings.push(Opening { n: leaf.n, leaf: leaf.leaf, inclusion });
+            openings.push(OpeningLeaf { n: leaf.n, leaf: leaf.leaf, inclusion });
         }
         let mut note = note.clone();
         if openings.is_empty() {

@@ -1,6 +1,6 @@
 //! The checks of a witness that need no store: signatures, forks, and the count of cosignatures.
 
-use comity_core::audit::access::witness::{Opening, OtherWitnesses, incarnation_of};
+use comity_core::audit::access::witness::{OpeningLeaf, OtherWitnesses, incarnation_of};
 use comity_core::members::roster::Voters;
 use comity_core::signatures::checkpoint::{Checkpoint, InvalidCheckpoint, SignedCheckpoint};
 use comity_core::{FieldProblem, MemberId, TrustDomain, Violations};
@@ -55,7 +55,7 @@ pub(super) fn fork_among(
 }
 
 /// INVARIANT: a declared loss counts only if the member's node signed it.
-pub(super) fn declares_loss(opening: &Opening, keys: &[VerifyingKey]) -> bool {
+pub(super) fn declares_loss(opening: &OpeningLeaf, keys: &[VerifyingKey]) -> bool {
     let loss = opening.leaf.read().ok().and_then(|record| record.loss);
     loss.is_some_and(|loss| loss.is_signed_by(keys))
 }
@@ -184,7 +184,7 @@ mod tests {
         let declares = |loss| {
             let record = AccessRecord { loss, ..AccessRecord::new(instant(0), "node", "loss") };
             let leaf = AccessLeaf::new(&record, [Hex32([7; 32]); 2]);
-            declares_loss(&Opening { n: 0, leaf, inclusion: Vec::new() }, &keys_of_fr())
+            declares_loss(&OpeningLeaf { n: 0, leaf, inclusion: Vec::new() }, &keys_of_fr())
         };
         assert!(declares(loss(Some(FR))));
         assert!(declares(loss(Some(FR_EARLIER))));

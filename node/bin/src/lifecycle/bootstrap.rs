@@ -91,7 +91,7 @@ impl Bootstrap {
             path: compared.clone(),
             problem: error.to_string(),
         })?;
-        let replay = |file: File, known: &export::Known| {
+        let replay = |file: File, known: &export::KnownVoterRule| {
             Ok::<_, StartError>(ListExport::replay_from(
                 &mut unpacked(file).map_err(unreadable)?,
                 genesis,
@@ -102,7 +102,7 @@ impl Bootstrap {
         let list = match replay(file, &known)? {
             // The digests may be those of a list that this one has replaced.
             Err(UnprovenExport::OtherThanCompared(_)) => {
-                replay(File::open(path).map_err(unreadable)?, &export::Known::FOUNDERS)?
+                replay(File::open(path).map_err(unreadable)?, &export::KnownVoterRule::FOUNDERS)?
             }
             list => list,
         };

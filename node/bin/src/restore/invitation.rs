@@ -6,7 +6,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use comity_core::MemberId;
-use comity_core::list::export::{InvitationHeader, Known, ListExport, TemporaryFile};
+use comity_core::list::export::{InvitationHeader, KnownVoterRule, ListExport, TemporaryFile};
 use comity_core::members::genesis::Genesis;
 use comity_core::signatures::dsse::PublicKey;
 use comity_system::gzip::unpacked;
@@ -23,8 +23,9 @@ pub(super) fn ensure_signed_by(member: MemberId, manifest: &Manifest, path: &Pat
     let header = InvitationHeader::read(&mut open()?).map_err(|error| invalid(&error))?;
     let genesis = Arc::new(Genesis::from_bytes(header.genesis.as_bytes()).map_err(|error| invalid(&error))?);
     let temporary_file = || -> io::Result<Box<dyn TemporaryFile>> { Ok(Box::new(tempfile::tempfile()?)) };
-    let replay =
-        |export: &mut dyn BufRead| ListExport::replay_from(export, &genesis, &Known::OWN_NODE, &temporary_file);
+    let replay = |export: &mut dyn BufRead| {
+        ListExport::replay_from(export, &genesis, &KnownVoterRule::OWN_NODE, &temporary_file)
+    };
     let list = InvitationHeader::with_export(&mut open()?, replay).map_err(|error| invalid(&error))?;
     let list = list.map_err(|error| invalid(&error))?;
     let node_keys: Vec<PublicKey> = list.state.roster().keyring().node_keys_of(member).copied().collect();

@@ -3,7 +3,7 @@
 use comity_core::approvals::approval::ApprovalId;
 use comity_core::list::EntryId;
 use comity_core::official::gaps::{GapId, GapKind, MissingDetail, Remedy};
-use comity_core::official::scope::{Preview, RulePreview, Scope};
+use comity_core::official::scope::{RulePreview, Scope, ScopePreview};
 use comity_core::subjects::subject::{Programme, SourceRecord};
 use comity_core::values::canonical::{self, InvalidJson};
 use comity_core::values::edtf::PartialDate;
@@ -273,7 +273,7 @@ impl ScopeVersion {
     }
 
     /// Counts what a scope would bring in, or else the one in force.
-    pub async fn preview(node: &Node, scope: Option<&Scope>) -> Result<Preview, CallError> {
+    pub async fn preview(node: &Node, scope: Option<&Scope>) -> Result<ScopePreview, CallError> {
         let candidate = scope.map(canonical::to_vec).unwrap_or_default();
         let answer =
             node.gaps().get_scope(v1::GetScopeRequest { preview: true, candidate, ..Default::default() }).await?;
@@ -286,7 +286,7 @@ impl ScopeVersion {
         };
         let v1::ScopePreview { rules, in_scope, excluded, added, removed } =
             answer.into_inner().preview.ok_or(CallError::InvalidAnswer { field: "preview" })?;
-        Ok(Preview { rules: rules.into_iter().map(rule).collect(), in_scope, excluded, added, removed })
+        Ok(ScopePreview { rules: rules.into_iter().map(rule).collect(), in_scope, excluded, added, removed })
     }
 
     /// Replaces the scope. The node refuses if `replaces` is not the version in force.

@@ -6,7 +6,7 @@ use comity_core::audit::access::{
 };
 use comity_core::list::EntryId;
 use comity_core::members::pins::{PINS_APPLIED, PINS_FROM_FILE};
-use comity_core::messages::rpc::{Recording, Rpc};
+use comity_core::messages::rpc::{RecordingRule, Rpc};
 use comity_core::records::clearance::changes::ClearanceEvent;
 use comity_core::sharing::dossier::AUTHORITY_PREFIX;
 use comity_core::{RecordId, Role};
@@ -149,7 +149,7 @@ impl Figure {
         let party = record.member.as_ref().map_or("", |member| member.as_str());
         let person = record.who.as_ref().filter(|who| who.role() != Role::Node);
         let name = || person.map(ToString::to_string).unwrap_or_default();
-        if person.is_some() && Rpc::find(action).is_some_and(|rpc| rpc.recording == Recording::EachCall) {
+        if person.is_some() && Rpc::find(action).is_some_and(|rpc| rpc.recording == RecordingRule::EachCall) {
             let day = zone.to_datetime(record.at.to_jiff()).date();
             count(Self::week(day.saturating_sub(day.weekday().to_monday_zero_offset().days())), first);
         }

@@ -2,7 +2,7 @@
 
 use std::io;
 
-use comity_core::list::{Checked, Refusal, SEGMENT_COMMANDS, Submission, check_own};
+use comity_core::list::{CheckedCommand, Refusal, SEGMENT_COMMANDS, Submission, check_own};
 use comity_core::values::canonical::Hex32;
 
 use crate::log_store::LogStore;
@@ -24,7 +24,7 @@ pub(crate) async fn parsed(
     log: LogStore,
     first: u64,
     end: u64,
-) -> io::Result<Vec<Result<Checked, Refusal>>> {
+) -> io::Result<Vec<Result<CheckedCommand, Refusal>>> {
     let mut commands = read(&log, first, end).await?;
     let share = commands.len().div_ceil(*PROCESSORS);
     let mut parts = Vec::new();

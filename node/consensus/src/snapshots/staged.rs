@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use comity_core::list::{Accepted, Checked, Event, ListState, Refusal};
+use comity_core::list::{AcceptedCommand, CheckedCommand, Event, ListState, Refusal};
 use comity_core::values::canonical::Hex32;
 
 /// A list that continues the applied one, replayed from fetched commands.
@@ -49,7 +49,7 @@ impl StagedList {
     }
 
     /// Applies the next fetched command.
-    pub(crate) fn apply(&mut self, checked: &Checked) -> Result<Accepted, Refusal> {
+    pub(crate) fn apply(&mut self, checked: &CheckedCommand) -> Result<AcceptedCommand, Refusal> {
         let accepted = self.list.apply_checked(checked)?;
         self.erased.extend(erased_texts(&accepted.events));
         if self.list.is_state_due() && self.list.ensure_known_rules().is_ok() {

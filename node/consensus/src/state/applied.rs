@@ -5,7 +5,7 @@ use std::io;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError, RwLock};
 
 use comity_core::MemberId;
-use comity_core::list::{Accepted, Checked, CommandId, ListState, Refusal, UsedId};
+use comity_core::list::{AcceptedCommand, CheckedCommand, CommandId, ListState, Refusal, UsedId};
 use comity_core::members::genesis::Genesis;
 use comity_core::members::roster::{KeptRoster, Roster, member_of_node};
 use comity_core::values::canonical::Hex32;
@@ -34,7 +34,7 @@ impl Position {
 }
 
 /// The result of a command: accepted or refused.
-pub(crate) type CommandResult = Result<Accepted, Refusal>;
+pub(crate) type CommandResult = Result<AcceptedCommand, Refusal>;
 
 /// The applied list. Clones share it.
 #[derive(Clone)]
@@ -203,7 +203,7 @@ impl AppliedList {
     }
 
     /// Whether exactly this command is a leaf already.
-    pub(crate) fn holds(&self, checked: &Checked) -> bool {
+    pub(crate) fn holds(&self, checked: &CheckedCommand) -> bool {
         self.read(|list| list.holds(checked))
     }
 
@@ -318,7 +318,8 @@ impl AppliedList {
         self.read(|list| {
             waiting.retain(|hash, waiters| {
                 let Some(used) = list.used_id(waiters.command).filter(|used| used.hash == *hash) else { return true };
-                let accepted = Accepted { leaf: used.leaf, command: used.id, events: Vec::new(), repeated: true };
+                let accepted =
+                    AcceptedCommand { leaf: used.leaf, command: used.id, events: Vec::new(), repeated: true };
                 waiters.senders.drain(..).for_each(|sender| drop(sender.send(Ok(accepted.clone()))));
                 false
             });

@@ -2,7 +2,7 @@
 
 use std::io;
 
-use comity_core::list::{Checked, ListState, Refusal, SEGMENT_COMMANDS};
+use comity_core::list::{CheckedCommand, ListState, Refusal, SEGMENT_COMMANDS};
 
 use crate::archive::segment::{MissingSegment, archive_path};
 use crate::log_store::LogStore;
@@ -108,7 +108,7 @@ pub(crate) async fn up_to(
 /// Applies commands of one segment. Returns the list, and the last state that was due.
 fn apply(
     mut list: ListState,
-    commands: Vec<Result<Checked, Refusal>>,
+    commands: Vec<Result<CheckedCommand, Refusal>>,
     drops_ids: bool,
     due: Option<ListState>,
 ) -> Result<(ListState, Option<ListState>), ReplayError> {

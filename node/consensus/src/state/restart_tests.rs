@@ -2,7 +2,7 @@ use std::path::PathBuf;
 use std::sync::LazyLock;
 
 use comity_core::Timestamp;
-use comity_core::list::{Accepted, Refusal, Submission};
+use comity_core::list::{AcceptedCommand, Refusal, Submission};
 use comity_core::testing::{Federation, History, command_id, member};
 use comity_core::values::canonical::Hex32;
 use openraft::storage::RaftStateMachine as _;
@@ -79,7 +79,7 @@ impl Disk {
     }
 
     /// Restarts, and applies one more command.
-    async fn decide(&self, submission: Submission) -> Result<Accepted, Refusal> {
+    async fn decide(&self, submission: Submission) -> Result<AcceptedCommand, Refusal> {
         let (list, states) = Box::pin(self.restart()).await;
         assert_eq!(list.accepted_at(command_id(1)), None, "an old id is not in memory");
         let applied = AppliedList::new(list, ALL + 1, self.log.leaves().clone(), None);

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use comity_core::list::{self, Checked, Choice, CommandId, Submission};
+use comity_core::list::{self, CheckedCommand, Choice, CommandId, Submission};
 use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, Timestamp};
 use comity_proto::v1;
@@ -53,7 +53,7 @@ pub struct PendingCommand {
     /// As it was submitted.
     pub submission: Submission,
     /// The command in it, checked.
-    pub checked: Checked,
+    pub checked: CheckedCommand,
 }
 
 /// How this node learned of a command.
@@ -81,7 +81,7 @@ struct PoolContents {
 
 struct PooledCommand {
     command: Command,
-    checked: Checked,
+    checked: CheckedCommand,
     origin: Origin,
     rank: Rank,
     /// How many entries were applied when it arrived.

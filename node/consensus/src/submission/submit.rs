@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use comity_core::list::{Accepted, Refusal, Submission};
+use comity_core::list::{AcceptedCommand, Refusal, Submission};
 use tokio::time::Instant;
 
 use crate::consensus::{Consensus, Inner};
@@ -68,7 +68,7 @@ impl Consensus {
     /// # Errors
     /// It is refused, or was not decided in time.
     #[boxed]
-    pub async fn submit(&self, submission: Submission) -> Result<Accepted, SubmitError> {
+    pub async fn submit(&self, submission: Submission) -> Result<AcceptedCommand, SubmitError> {
         self.submit_as(submission, Priority::Single).await
     }
 
@@ -77,11 +77,11 @@ impl Consensus {
     /// # Errors
     /// It is refused, or was not decided in time.
     #[boxed]
-    pub async fn submit_in_batch(&self, submission: Submission) -> Result<Accepted, SubmitError> {
+    pub async fn submit_in_batch(&self, submission: Submission) -> Result<AcceptedCommand, SubmitError> {
         self.submit_as(submission, Priority::InBatch).await
     }
 
-    async fn submit_as(&self, submission: Submission, priority: Priority) -> Result<Accepted, SubmitError> {
+    async fn submit_as(&self, submission: Submission, priority: Priority) -> Result<AcceptedCommand, SubmitError> {
         let inner = self.part()?;
         let command = Command::arriving(submission);
         let keys = inner.applied.keys();
@@ -93,7 +93,7 @@ impl Consensus {
         let mut waiting = inner.applied.wait_for(leaf_hash, id);
         // INVARIANT: each command id is used once. A command that was accepted lately is answered without another entry in the log.
         if let Some(used) = inner.applied.read(|list| list.used_id(id)).filter(|used| used.hash == leaf_hash) {
-            return Ok(Accepted { leaf: used.leaf, command: id, events: Vec::new(), repeated: true });
+            return Ok(AcceptedCommand { leaf: used.leaf, command: id, events: Vec::new(), repeated: true });
         }
         let priority = if is_urgent(checked.command()) { priority.min(Priority::UrgentInBatch) } else { priority };
         let permit =
@@ -122,7 +122,7 @@ impl Inner {
         priority: Priority,
         waiting: &mut CommandWaiter,
         problem: &mut String,
-    ) -> Result<Accepted, SubmitError> {
+    ) -> Result<AcceptedCommand, SubmitError> {
         let mut delay_ms = RETRY_MIN_MS;
         loop {
             let leader = self.leader();
@@ -149,7 +149,7 @@ impl Inner {
         }
     }
 
-    fn answer(&self, decided: Option<Result<Accepted, Refusal>>) -> Result<Accepted, SubmitError> {
+    fn answer(&self, decided: Option<Result<AcceptedCommand, Refusal>>) -> Result<AcceptedCommand, SubmitError> {
         decided.ok_or_else(|| SubmitError::Stopped("it was shut down".to_owned()))?.map_err(SubmitError::Refused)
     }
 

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use askama::Template;
 use comity_client::answer::ScopeVersion;
 use comity_core::messages::rpc::Rpc;
-use comity_core::official::scope::{Concern, Preview, Scope};
+use comity_core::official::scope::{Concern, Scope, ScopePreview};
 use comity_core::subjects::subject::Programme;
 
 use crate::language::Language;
@@ -125,7 +125,7 @@ fn ticks(visit: &RequestContext, scope: &Scope, programmes: &[(Programme, u64)])
 }
 
 /// The rules that no tick stands for.
-fn other_rules(language: Language, scope: &Scope, preview: &Preview) -> Table {
+fn other_rules(language: Language, scope: &Scope, preview: &ScopePreview) -> Table {
     let (words, name) = (Words::of(language), |record| source_record(language, record));
     let included = scope.include.iter().zip(&preview.rules).filter_map(|(rule, counted)| {
         let text = match &rule.concern {
@@ -158,7 +158,7 @@ async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     // Everything else comes from the node.
     let no_reason = |_| Problem::field("because", fill(words.give_reason, &[&Scope::BECAUSE_MAX_CHARS.to_string()]));
     scope.check().map_err(no_reason)?;
-    let Preview { added, removed, .. } = ScopeVersion::preview(node, Some(&scope)).await?;
+    let ScopePreview { added, removed, .. } = ScopeVersion::preview(node, Some(&scope)).await?;
     ScopeVersion::apply(node, &scope, replaces).await?;
     Ok(Done::new(SCOPE_PATH, fill(words.saved, &[&added.to_string(), &removed.to_string()])))
 }

@@ -26,7 +26,7 @@ use serde::{Deserialize, Serialize};
 pub use self::about::About;
 pub use self::access_log::LogAction;
 pub use self::act::{Act, ActKind};
-pub use self::batch::{BatchAction, InvalidSet};
+pub use self::batch::{BatchAction, InvalidBatch};
 pub use self::batch_kind::BatchKind;
 pub use self::commands::{CommandAction, KeySignature};
 pub use self::pins::PinsAction;

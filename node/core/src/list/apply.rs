@@ -16,13 +16,13 @@ mod time;
 mod votes;
 
 use crate::list::ballot::Ballot;
-use crate::list::checked::{Checked, check_submission};
+use crate::list::checked::{CheckedCommand, check_submission};
 use crate::list::command::{BallotId, Command, Submission};
 use crate::list::command_log::SEGMENT_COMMANDS;
 use crate::list::entry_id::EntryId;
 use crate::list::publication::{Authority, Consent, Publication, PublishedEvent};
 use crate::list::refusal::Refusal;
-use crate::list::state::{Accepted, Event, ListState, StatePosition};
+use crate::list::state::{AcceptedCommand, Event, ListState, StatePosition};
 use crate::list::used_ids::UsedId;
 use crate::members::member::MemberId;
 use crate::signatures::dsse::PublicKey;
@@ -34,7 +34,7 @@ const STATE_PAUSE_MICROS: i64 = 3_600 * 1_000_000;
 
 /// A command while it is applied, with its effects so far.
 pub(super) struct Step<'a> {
-    pub(super) checked: &'a Checked,
+    pub(super) checked: &'a CheckedCommand,
     /// The decision key of the command's member.
     decision_key: PublicKey,
     /// The leaf that the command gets.
@@ -58,7 +58,7 @@ impl ListState {
     ///
     /// # Errors
     /// Why every node refuses it. The state has not changed.
-    pub fn apply(&mut self, submission: &Submission) -> Result<Accepted, Refusal> {
+    pub fn apply(&mut self, submission: &Submission) -> Result<AcceptedCommand, Refusal> {
         let checked = check_submission(self.genesis.federation(), submission)?;
         self.apply_checked(&checked)
     }
@@ -67,7 +67,7 @@ impl ListState {
     ///
     /// # Errors
     /// Why every node refuses it. The state has not changed.
-    pub fn apply_checked(&mut self, checked: &Checked) -> Result<Accepted, Refusal> {
+    pub fn apply_checked(&mut self, checked: &CheckedCommand) -> Result<AcceptedCommand, Refusal> {
         let command = checked.command();
         if command.federation() != self.genesis.federation() {
             let (found, expected) = (command.federation(), self.genesis.federation());
@@ -79,7 +79,7 @@ impl ListState {
         if let Some(UsedId { leaf, hash, .. }) = self.ids.get(id).filter(|_| !fault::is(Fault::ApplyTwice)) {
             // INVARIANT: a command takes effect once. For the same envelope again, the answer is that of the first time.
             return if hash == checked.leaf_hash() {
-                Ok(Accepted { leaf, command: id, events: Vec::new(), repeated: true })
+                Ok(AcceptedCommand { leaf, command: id, events: Vec::new(), repeated: true })
             } else {
                 Err(Refusal::CommandIdSpent(id))
             };
@@ -98,7 +98,7 @@ impl ListState {
         if needed_old_ids && !self.needs_old_ids() {
             self.ids.drop_below(u64::MAX);
         }
-        Ok(Accepted { leaf, command: id, events: step.events, repeated: false })
+        Ok(AcceptedCommand { leaf, command: id, events: step.events, repeated: false })
     }
 
     /// Checks a command against the state and carries it out. Its member and signatures were checked before.
@@ -165,7 +165,7 @@ impl ListState {
 
     /// Whether the command's ballot would accept it now and count it, by the same rules as when it is applied. False for commands without a
     /// ballot, and for a second replacement of the same vote.
-    pub fn would_count(&self, checked: &Checked) -> bool {
+    pub fn would_count(&self, checked: &CheckedCommand) -> bool {
         let command = checked.command();
         if command.federation() != self.genesis.federation()
             || self.ensure_rules_know(command).is_err()

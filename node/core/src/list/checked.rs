@@ -22,30 +22,30 @@ const REASON_MAX_CHARS: usize = Proposal::PROSE_MAX_CHARS / 10;
 
 /// A command whose form is valid for this federation. Only [`check_submission`] and [`check_accepted`] make one.
 #[derive(Debug, Clone)]
-pub struct Checked {
+pub struct CheckedCommand {
     command: Command,
     envelope: Envelope,
     leaf_hash: Hex32,
     payload_hash: Hex32,
-    verified: Verified,
+    verified: VerifiedSignatures,
 }
 
 /// The signatures that were verified.
 #[derive(Debug, Clone)]
-enum Verified {
+enum VerifiedSignatures {
     /// Those by these keys.
     By(Vec<PublicKey>),
     /// All: this node has accepted the command before.
     All,
 }
 
-impl Checked {
+impl CheckedCommand {
     /// A command that is only tried. It has no signature, so it is never accepted.
     pub(super) fn unsigned(command: Command) -> Self {
         let (payload_type, payload) = (command.payload_type().to_owned(), command.to_payload());
         let payload_hash = Hex32(crate::sha256(&payload));
         let envelope = Envelope { payload_type, payload, signatures: Vec::new() };
-        Self { command, envelope, leaf_hash: payload_hash, payload_hash, verified: Verified::By(Vec::new()) }
+        Self { command, envelope, leaf_hash: payload_hash, payload_hash, verified: VerifiedSignatures::By(Vec::new()) }
     }
 
     pub fn command(&self) -> &Command {
@@ -92,19 +92,19 @@ impl Checked {
             self.envelope.verify_among(&known.key.0).map_err(|e| signature_problem(member, &e))?;
             good.push(known.key);
         }
-        self.verified = Verified::By(good);
+        self.verified = VerifiedSignatures::By(good);
         Ok(self)
     }
 
     /// Whether this key signed.
     pub(crate) fn is_signed_by(&self, key: &PublicKey) -> bool {
         match &self.verified {
-            Verified::By(_) if fault::is(Fault::SkipSignatureCheck) => true,
-            Verified::All => {
+            VerifiedSignatures::By(_) if fault::is(Fault::SkipSignatureCheck) => true,
+            VerifiedSignatures::All => {
                 let id = KeyId::of(&key.0);
                 self.envelope.signatures.iter().any(|signature| signature.keyid == id)
             }
-            Verified::By(keys) => keys.contains(key) || self.envelope.verify_among(&key.0).is_ok(),
+            VerifiedSignatures::By(keys) => keys.contains(key) || self.envelope.verify_among(&key.0).is_ok(),
         }
     }
 }
@@ -118,7 +118,7 @@ fn signature_problem(member: MemberId, error: &InvalidEnvelope) -> Refusal {
 ///
 /// # Errors
 /// Why every node refuses the command.
-pub fn check_submission(federation: Hex32, submission: &Submission) -> Result<Checked, Refusal> {
+pub fn check_submission(federation: Hex32, submission: &Submission) -> Result<CheckedCommand, Refusal> {
     let checked = check_accepted(federation, &submission.envelope)?;
     check_public_text(&checked.command, submission.public_text.as_ref())?;
     Ok(checked)
@@ -128,7 +128,7 @@ pub fn check_submission(federation: Hex32, submission: &Submission) -> Result<Ch
 ///
 /// # Errors
 /// Why it cannot have been accepted.
-pub fn check_accepted(federation: Hex32, bytes: &[u8]) -> Result<Checked, Refusal> {
+pub fn check_accepted(federation: Hex32, bytes: &[u8]) -> Result<CheckedCommand, Refusal> {
     let envelope = Envelope::from_bytes(bytes).map_err(|e| Refusal::Envelope(e.to_string()))?;
     let command = Command::from_payload(&envelope.payload_type, &envelope.payload)
         .ok_or_else(|| Refusal::UnknownType(envelope.payload_type.chars().take(80).collect()))?
@@ -138,16 +138,16 @@ pub fn check_accepted(federation: Hex32, bytes: &[u8]) -> Result<Checked, Refusa
     }
     check_fields(&command)?;
     let payload_hash = Hex32(crate::sha256(&envelope.payload));
-    let verified = Verified::By(Vec::new());
-    Ok(Checked { command, leaf_hash: merkle::leaf_hash(bytes), payload_hash, envelope, verified })
+    let verified = VerifiedSignatures::By(Vec::new());
+    Ok(CheckedCommand { command, leaf_hash: merkle::leaf_hash(bytes), payload_hash, envelope, verified })
 }
 
 /// Reads a command that this node accepted before and kept on its own disk. Its signatures were verified then.
 ///
 /// # Errors
 /// The bytes are not what the node kept: the disk is damaged, or somebody edited the file.
-pub fn check_own(federation: Hex32, bytes: &[u8]) -> Result<Checked, Refusal> {
-    check_accepted(federation, bytes).map(|checked| Checked { verified: Verified::All, ..checked })
+pub fn check_own(federation: Hex32, bytes: &[u8]) -> Result<CheckedCommand, Refusal> {
+    check_accepted(federation, bytes).map(|checked| CheckedCommand { verified: VerifiedSignatures::All, ..checked })
 }
 
 fn check_fields(command: &Command) -> Result<(), Refusal> {

@@ -10,7 +10,7 @@ mod tie;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
-pub use self::on_date::{Held, ties_on, ties_on_or_all};
+pub use self::on_date::{LinkOnDate, ties_on, ties_on_or_all};
 pub use self::period::Period;
 pub use self::relation::{Relation, VOCABULARY};
 use self::tie::StatedTies;

@@ -44,7 +44,7 @@ pub use self::format::{
 pub use self::invitation::{InvitationHeader, Inviter};
 pub use self::json_reader::ReadError;
 pub use self::json_string::escape_into;
-pub use self::known::{Known, Older};
+pub use self::known::{KnownVoterRule, Older};
 pub use self::known_signers::{KnownAs, KnownSigners, SignedPart};
 pub use self::list_digest::{InvalidListDigest, ListDigest};
 pub use self::memory::Memory;
@@ -90,7 +90,7 @@ impl ListExport {
     /// # Errors
     /// The first problem.
     pub fn verify(mut bytes: &[u8], genesis: &Arc<Genesis>) -> Result<VerifiedList, UnprovenExport> {
-        Self::verify_from(&mut bytes, genesis, &Known::FOUNDERS, &in_memory)
+        Self::verify_from(&mut bytes, genesis, &KnownVoterRule::FOUNDERS, &in_memory)
     }
 
     /// The same, for a reader that may know more, and in memory that grows with the list and not with the file.
@@ -100,7 +100,7 @@ impl ListExport {
     pub fn verify_from(
         input: &mut dyn BufRead,
         genesis: &Arc<Genesis>,
-        known: &Known,
+        known: &KnownVoterRule,
         new_file: NewTemporaryFile<'_>,
     ) -> Result<VerifiedList, UnprovenExport> {
         let mut verifier = Verifier::new(genesis, Publications::new(genesis, known, 0), new_file);
@@ -113,7 +113,7 @@ impl ListExport {
     /// # Errors
     /// The first problem.
     pub fn prove(&self, genesis: &Arc<Genesis>) -> Result<VerifiedList, UnprovenExport> {
-        self.prove_after(genesis, &Known::FOUNDERS, None)
+        self.prove_after(genesis, &KnownVoterRule::FOUNDERS, None)
     }
 
     /// The same, for a reader that may know more. It does not verify signatures again that were verified before.
@@ -123,7 +123,7 @@ impl ListExport {
     pub fn prove_after(
         &self,
         genesis: &Arc<Genesis>,
-        known: &Known,
+        known: &KnownVoterRule,
         before: Option<&CheckedBefore>,
     ) -> Result<VerifiedList, UnprovenExport> {
         let checked = before.map_or(0, |before| before.holds_for(self));
@@ -139,7 +139,7 @@ impl ListExport {
     pub fn prove_beyond(
         &self,
         genesis: &Arc<Genesis>,
-        known: &Known,
+        known: &KnownVoterRule,
         earlier: VerifiedList,
     ) -> Result<VerifiedList, UnprovenExport> {
         // Withheld entries are not part of the earlier position, and a state may need earlier voters.
@@ -172,7 +172,7 @@ impl ListExport {
     /// # Errors
     /// As [`ListExport::verify`]. Or it is a public export, which has no command log.
     pub fn replay(mut bytes: &[u8], genesis: &Arc<Genesis>) -> Result<ReplayedList, UnprovenExport> {
-        Self::replay_from(&mut bytes, genesis, &Known::FOUNDERS, &in_memory)
+        Self::replay_from(&mut bytes, genesis, &KnownVoterRule::FOUNDERS, &in_memory)
     }
 
     /// The same, for a reader that may know more, and in memory that grows with the list and not with the file.
@@ -182,7 +182,7 @@ impl ListExport {
     pub fn replay_from(
         input: &mut dyn BufRead,
         genesis: &Arc<Genesis>,
-        known: &Known,
+        known: &KnownVoterRule,
         new_file: NewTemporaryFile<'_>,
     ) -> Result<ReplayedList, UnprovenExport> {
         let mut verifier = Verifier::new(genesis, Publications::new(genesis, known, 0), new_file);

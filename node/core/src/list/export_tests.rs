@@ -504,20 +504,21 @@ fn publications_checked_before_are_checked_again_only_if_changed() {
     let before = CheckedBefore::all_of(&first, &first.prove(&genesis).unwrap());
     history.list(member("CA"));
     let longer = export(&history, Depth::Public);
-    assert_eq!(longer.prove_after(&genesis, &Known::FOUNDERS, Some(&before)), longer.prove(&genesis));
-    let beyond = |export: &ListExport| export.prove_beyond(&genesis, &Known::FOUNDERS, first.prove(&genesis).unwrap());
+    assert_eq!(longer.prove_after(&genesis, &KnownVoterRule::FOUNDERS, Some(&before)), longer.prove(&genesis));
+    let beyond =
+        |export: &ListExport| export.prove_beyond(&genesis, &KnownVoterRule::FOUNDERS, first.prove(&genesis).unwrap());
     assert_eq!(beyond(&longer), longer.prove(&genesis));
     let mut forged = longer.clone();
     forged.publications[2].evidence.swap(1, 2);
     assert!(matches!(beyond(&forged), Err(UnprovenExport::Publication { leaf: 2, .. })));
-    let shorter = first.prove_beyond(&genesis, &Known::FOUNDERS, longer.prove(&genesis).unwrap());
+    let shorter = first.prove_beyond(&genesis, &KnownVoterRule::FOUNDERS, longer.prove(&genesis).unwrap());
     assert!(matches!(shorter, Err(UnprovenExport::Root { .. })));
 
     // New publications are always checked. If an earlier one has changed, all are checked.
     for at in 0..longer.publications.len() {
         let mut forged = longer.clone();
         forged.publications[at].evidence.swap(1, 2);
-        assert!(forged.prove_after(&genesis, &Known::FOUNDERS, Some(&before)).is_err(), "publication {at}");
+        assert!(forged.prove_after(&genesis, &KnownVoterRule::FOUNDERS, Some(&before)).is_err(), "publication {at}");
     }
     // Checks by another version, or for another federation, do not count.
     assert_eq!(before.holds_for(&longer), 2);

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::list::ballot::{Ballot, Procedure};
-use crate::list::checked::Checked;
+use crate::list::checked::CheckedCommand;
 use crate::list::command::{BallotId, Command, CommandId, MeasureId, Motion};
 use crate::list::command_log::CommandLog;
 use crate::list::entry::{Entry, EntryStatus};
@@ -60,7 +60,7 @@ pub enum Event {
 
 /// The result of a command that was accepted.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Accepted {
+pub struct AcceptedCommand {
     /// The command's leaf in the command log.
     pub leaf: u64,
     pub command: CommandId,
@@ -413,7 +413,7 @@ impl ListState {
     }
 
     /// Whether exactly this command is known as accepted. A tabling is known for ever.
-    pub fn holds(&self, checked: &Checked) -> bool {
+    pub fn holds(&self, checked: &CheckedCommand) -> bool {
         match self.ids.get(checked.command().id()) {
             Some(used) => used.hash == checked.leaf_hash(),
             None => {

@@ -16,7 +16,7 @@ use crate::list::entry_id::EntryId;
 use crate::list::liveness::Attestation;
 use crate::list::publication::Publication;
 use crate::list::state::{ListState, StatePosition};
-use crate::list::used_ids::Remembered;
+use crate::list::used_ids::RememberedId;
 use crate::members::genesis::Genesis;
 use crate::members::member::MemberId;
 use crate::members::roster::members::RosterDocument;
@@ -60,7 +60,7 @@ struct Document<B, E, P> {
     measures: Vec<(MemberId, MeasureId, EntryId)>,
     /// The leaf of the command that caused each, and its exact text.
     publications: Vec<(u64, P)>,
-    ids: Vec<Remembered>,
+    ids: Vec<RememberedId>,
 }
 
 fn sorted<T: Ord>(items: impl Iterator<Item = T>) -> Vec<T> {

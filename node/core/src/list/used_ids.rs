@@ -38,7 +38,7 @@ pub struct UsedId {
 /// An id that is part of the state.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(crate) struct Remembered {
+pub(crate) struct RememberedId {
     used: UsedId,
     /// `None` for ever.
     until: Option<Timestamp>,
@@ -50,7 +50,7 @@ pub(crate) struct Remembered {
 /// The ids that a list knows.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct UsedIds {
-    remembered: HashMap<CommandId, Remembered>,
+    remembered: HashMap<CommandId, RememberedId>,
     /// When each remembered id may be forgotten.
     ends: BTreeSet<(Timestamp, CommandId)>,
     /// Under versions 1 and 2: the ids that are not only in an index. They are no part of the state.
@@ -95,10 +95,10 @@ impl UsedIds {
             | Command::EnrollPerson(_)
             | Command::RevokePerson(_) => Some(days_after(now, REMEMBERED_DAYS)),
         };
-        self.insert(Remembered { used, until, ballot: command.ballot() });
+        self.insert(RememberedId { used, until, ballot: command.ballot() });
     }
 
-    fn insert(&mut self, remembered: Remembered) {
+    fn insert(&mut self, remembered: RememberedId) {
         self.ends.extend(remembered.until.map(|until| (until, remembered.used.id)));
         self.remembered.insert(remembered.used.id, remembered);
     }
@@ -110,14 +110,14 @@ impl UsedIds {
             if let Some(ended) = self.remembered.remove(&id)
                 && ended.ballot.is_some_and(&is_open)
             {
-                self.insert(Remembered { until: Some(days_after(now, REMEMBERED_DAYS)), ..ended });
+                self.insert(RememberedId { until: Some(days_after(now, REMEMBERED_DAYS)), ..ended });
             }
         }
     }
 
     /// The remembered ids, in the order of their leaves.
-    pub(crate) fn remembered(&self) -> Vec<Remembered> {
-        let mut all: Vec<Remembered> = self.remembered.values().copied().collect();
+    pub(crate) fn remembered(&self) -> Vec<RememberedId> {
+        let mut all: Vec<RememberedId> = self.remembered.values().copied().collect();
         all.sort_unstable_by_key(|remembered| remembered.used.leaf);
         all
     }
@@ -143,8 +143,8 @@ impl UsedIds {
     }
 }
 
-impl FromIterator<Remembered> for UsedIds {
-    fn from_iter<T: IntoIterator<Item = Remembered>>(remembered: T) -> Self {
+impl FromIterator<RememberedId> for UsedIds {
+    fn from_iter<T: IntoIterator<Item = RememberedId>>(remembered: T) -> Self {
         let mut ids = Self::default();
         remembered.into_iter().for_each(|remembered| ids.insert(remembered));
         ids

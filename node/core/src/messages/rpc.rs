@@ -5,7 +5,7 @@ mod row;
 
 use std::time::Duration;
 
-pub use self::row::{Admits, Listener, Recording, Rpc};
+pub use self::row::{Admits, Listener, RecordingRule, Rpc};
 use crate::Role;
 
 /// Long, because the client parses the list while it sends it.

@@ -16,7 +16,7 @@ pub use self::edge::{edge, implied_kind, stub};
 pub use self::entity::{Entity, kind_of, schema_of};
 pub use self::events::{events, incidents};
 pub use self::identifier::is_identifier;
-pub use self::read::{Described, NotASubject, Sanction, read};
+pub use self::read::{EntityDescription, NotASubject, Sanction, read};
 pub use self::write::{ForgedDocuments, dated, decision, measure, subject, subject_without_links};
 
 #[cfg(test)]

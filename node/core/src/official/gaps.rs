@@ -51,7 +51,7 @@ pub use self::listings::Listings;
 pub use self::missing_detail::MissingDetail;
 pub use self::moved::Move;
 pub use self::pairing::{Pairing, cites};
-pub use self::removed::{Removed, RemovedDigests};
+pub use self::removed::{RemovedDetails, RemovedDigests};
 pub use self::reviewed::close_reviewed;
 pub use self::revision::{Revision, revise};
 pub use self::statement::{common_grounds, has_only_common_grounds, with_statement};

@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 
 use self::index::Index;
-pub use self::preview::{Preview, RulePreview};
+pub use self::preview::{RulePreview, ScopePreview};
 pub use self::rules::{Concern, Exclude, Include};
 use crate::official::same_subject::{Group, Groups, Profile};
 use crate::subjects::subject::{Programme, Subject, check_prose, check_text};
@@ -187,9 +187,9 @@ impl Scope {
     }
 
     /// How many subjects each rule brings in, and what would change if this scope replaced the one in force.
-    pub fn preview(&self, groups: &Groups, in_force: &Self) -> Preview {
+    pub fn preview(&self, groups: &Groups, in_force: &Self) -> ScopePreview {
         let index = Index::new(groups, &self.exclude);
-        let mut preview = Preview { rules: Vec::new(), in_scope: 0, excluded: 0, added: 0, removed: 0 };
+        let mut preview = ScopePreview { rules: Vec::new(), in_scope: 0, excluded: 0, added: 0, removed: 0 };
         // For each subject, how many rules select it, and the last of them.
         let mut selections = vec![(0_usize, 0_usize); groups.all().len()];
         for (i, rule) in self.include.iter().enumerate() {

@@ -25,17 +25,17 @@ pub struct Clearance {
 
 impl Clearance {
     /// The first part of a marking that this clearance does not cover. `tier` is the effective tier of the record.
-    pub fn lacks(&self, tier: Tier, marking: &Marking) -> Option<Lacking> {
+    pub fn lacks(&self, tier: Tier, marking: &Marking) -> Option<MissingClearance> {
         if tier > self.tier {
-            return Some(Lacking::Tier);
+            return Some(MissingClearance::Tier);
         }
         // The person must be in all compartments of the record.
-        marking.compartments.iter().find(|c| !self.compartments.contains(c)).map(|_| Lacking::Compartment)
+        marking.compartments.iter().find(|c| !self.compartments.contains(c)).map(|_| MissingClearance::Compartment)
     }
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Lacking {
+pub enum MissingClearance {
     Tier,
     Compartment,
 }
@@ -159,14 +159,14 @@ mod tests {
         let mut marking = Marking::originator_only(Tier::Secret);
         assert_eq!(
             (desk.lacks(Tier::Secret, &marking), other.lacks(Tier::Secret, &marking)),
-            (None, Some(Lacking::Tier))
+            (None, Some(MissingClearance::Tier))
         );
-        assert_eq!(desk.lacks(Tier::TopSecret, &marking), Some(Lacking::Tier));
+        assert_eq!(desk.lacks(Tier::TopSecret, &marking), Some(MissingClearance::Tier));
         marking.compartments.insert("TIGER".parse().unwrap());
         assert_eq!(desk.lacks(Tier::Secret, &marking), None);
         marking.compartments.insert("WOLF".parse().unwrap());
-        assert_eq!(desk.lacks(Tier::Secret, &marking), Some(Lacking::Compartment));
-        assert_eq!(other.lacks(Tier::Official, &marking), Some(Lacking::Compartment));
+        assert_eq!(desk.lacks(Tier::Secret, &marking), Some(MissingClearance::Compartment));
+        assert_eq!(other.lacks(Tier::Official, &marking), Some(MissingClearance::Compartment));
     }
 
     fn table(rows: &serde_json::Value) -> Result<People, Violations> {

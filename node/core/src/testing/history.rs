@@ -6,8 +6,8 @@ use crate::list::export::{
     ExportedAnnulments, ExportedCommands, ExportedPublication, ExportedText, ListExport, annulling_leaves,
 };
 use crate::list::{
-    Accepted, Authority, Ballot, BallotId, Choice, EntryId, Event, ListState, Motion, PublicText, Publication, Refusal,
-    Submission,
+    AcceptedCommand, Authority, Ballot, BallotId, Choice, EntryId, Event, ListState, Motion, PublicText, Publication,
+    Refusal, Submission,
 };
 use crate::members::genesis::Genesis;
 use crate::members::member::MemberId;
@@ -54,7 +54,7 @@ impl History {
     ///
     /// # Errors
     /// As [`ListState::apply`].
-    pub fn apply(&mut self, submission: &Submission) -> Result<Accepted, Refusal> {
+    pub fn apply(&mut self, submission: &Submission) -> Result<AcceptedCommand, Refusal> {
         let accepted = self.state.apply(submission)?;
         if !accepted.repeated {
             self.accepted.push(submission.clone());
@@ -63,7 +63,7 @@ impl History {
     }
 
     /// Applies a submission that must be accepted.
-    pub fn accept(&mut self, submission: &Submission) -> Accepted {
+    pub fn accept(&mut self, submission: &Submission) -> AcceptedCommand {
         self.apply(submission).unwrap_or_else(|refusal| panic!("refused: {refusal}"))
     }
 
@@ -83,7 +83,7 @@ impl History {
         ballot
     }
 
-    pub fn vote(&mut self, member: MemberId, ballot: BallotId, choice: Choice) -> Accepted {
+    pub fn vote(&mut self, member: MemberId, ballot: BallotId, choice: Choice) -> AcceptedCommand {
         let serial = self.serial();
         let submission = self.federation.vote(member, ballot, choice, serial);
         self.accept(&submission)
@@ -121,12 +121,12 @@ impl History {
     }
 
     /// Replaces the text of an entry by the votes of its electorate.
-    pub fn amend_text(&mut self, member: MemberId, entry: EntryId, part: Vec<u8>) -> Accepted {
+    pub fn amend_text(&mut self, member: MemberId, entry: EntryId, part: Vec<u8>) -> AcceptedCommand {
         let proposal = proposal_id(member, self.serial());
         self.decide_text(member, Motion::Amend { entry, proposal }, part)
     }
 
-    fn decide_text(&mut self, member: MemberId, motion: Motion, bytes: Vec<u8>) -> Accepted {
+    fn decide_text(&mut self, member: MemberId, motion: Motion, bytes: Vec<u8>) -> AcceptedCommand {
         let serial = self.serial();
         let text = PublicText { salt: Hex32(crate::sha256(&serial.to_be_bytes())), bytes };
         let command = self.federation.motion_command(member, motion, &text, serial);

@@ -1,7 +1,7 @@
 //! Short forms of members' commands, for tests.
 
 use crate::list::{
-    Accepted, Acknowledge, AttachMeasure, BallotId, ChangeContact, Choice, Command, CommandId, EndMeasure,
+    AcceptedCommand, Acknowledge, AttachMeasure, BallotId, ChangeContact, Choice, Command, CommandId, EndMeasure,
     EnrollPerson, EntryId, ExtendHold, Hold, LiftHold, Measure, Motion, Object, Refusal, RequireSignatures, Review,
     RevokeKeys, RevokePerson, RotateKeys, Submission,
 };
@@ -129,7 +129,7 @@ impl Federation {
 
 impl History {
     /// Applies a command that must be accepted.
-    pub fn say(&mut self, member: MemberId, say: Say) -> Accepted {
+    pub fn say(&mut self, member: MemberId, say: Say) -> AcceptedCommand {
         let serial = self.serial();
         let submission = self.federation.say(member, say, serial);
         self.accept(&submission)
@@ -157,14 +157,14 @@ impl History {
     }
 
     /// Tables a motion. Its electorate votes yes until the ballot is closed. Returns the effects of the last vote.
-    pub fn decide(&mut self, member: MemberId, motion: Motion) -> Accepted {
+    pub fn decide(&mut self, member: MemberId, motion: Motion) -> AcceptedCommand {
         let ballot = self.motion(member, motion);
         self.say_yes(ballot)
     }
 
     /// The members of the electorate with a valid decision key vote yes, in the order of their codes, until the ballot is closed. Returns
     /// the effects of the last vote.
-    pub fn say_yes(&mut self, ballot: BallotId) -> Accepted {
+    pub fn say_yes(&mut self, ballot: BallotId) -> AcceptedCommand {
         let electorate: Vec<MemberId> = self.ballot(ballot).electorate.iter().copied().collect();
         let mut last = None;
         for voter in electorate {
@@ -177,7 +177,7 @@ impl History {
     }
 
     /// All voting members with a valid node key attest a time, until list time reaches it. Returns the effects of the last attestation.
-    pub fn pass_time(&mut self, time: Timestamp) -> Accepted {
+    pub fn pass_time(&mut self, time: Timestamp) -> AcceptedCommand {
         let voters = std::sync::Arc::clone(self.state.roster().voters());
         for (member, _) in voters.iter().filter(|(_, voter)| voter.node_key.is_some()) {
             let behind = self.state.attested(*member).is_none_or(|attested| attested.time < time);
@@ -210,7 +210,7 @@ impl History {
     }
 
     /// As [`History::pass_time`], with a text.
-    pub fn until(&mut self, time: &str) -> Accepted {
+    pub fn until(&mut self, time: &str) -> AcceptedCommand {
         self.pass_time(time.parse().expect("an instant"))
     }
 }

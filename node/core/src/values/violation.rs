@@ -4,7 +4,7 @@ mod problem;
 
 use std::fmt;
 
-pub use self::problem::{Cause, Explained, FieldProblem};
+pub use self::problem::{Cause, ExplainedProblem, FieldProblem};
 
 /// The key in the metadata of an error that says how many further fields are invalid.
 pub const MORE_VIOLATIONS: &str = "more_violations";
@@ -35,9 +35,9 @@ impl Violations {
     pub const MAX: usize = 50;
 
     /// Adds a problem, or counts it if there are too many.
-    pub fn push(&mut self, field: impl Into<String>, problem: impl Into<Explained>) {
+    pub fn push(&mut self, field: impl Into<String>, problem: impl Into<ExplainedProblem>) {
         if self.kept.len() < Self::MAX {
-            let Explained { problem, description } = problem.into();
+            let ExplainedProblem { problem, description } = problem.into();
             self.kept.push(FieldViolation { field: field.into(), problem, description });
         } else {
             self.left_out += 1;
@@ -45,7 +45,7 @@ impl Violations {
     }
 
     /// A single problem.
-    pub fn one(field: impl Into<String>, problem: impl Into<Explained>) -> Self {
+    pub fn one(field: impl Into<String>, problem: impl Into<ExplainedProblem>) -> Self {
         let mut violations = Self::default();
         violations.push(field, problem);
         violations

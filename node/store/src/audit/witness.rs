@@ -3,7 +3,7 @@
 //! INVARIANT: a head is stored before it is cosigned, and is never replaced by an earlier one.
 
 use comity_core::audit::access::parse_log_origin;
-use comity_core::audit::access::witness::{Known, Offered, OtherWitnesses, Unwitnessed};
+use comity_core::audit::access::witness::{OfferedCheckpoint, OtherWitnesses, WitnessRefusal, WitnessedCheckpoint};
 use comity_core::signatures::checkpoint::{Checkpoint, SignedCheckpoint};
 use comity_core::{MemberId, Timestamp};
 
@@ -42,8 +42,8 @@ pub struct WitnessedLog {
 }
 
 impl WitnessedLog {
-    fn known(&self) -> Known {
-        Known { head: self.note.checkpoint.clone(), incarnation: self.incarnation, is_lost: self.is_lost }
+    fn known(&self) -> WitnessedCheckpoint {
+        WitnessedCheckpoint { head: self.note.checkpoint.clone(), incarnation: self.incarnation, is_lost: self.is_lost }
     }
 }
 
@@ -71,7 +71,7 @@ pub enum Witnessed {
         is_new: bool,
     },
     /// It must not be cosigned. With the head that contradicts it, if any.
-    Refused(Unwitnessed, Option<Box<SignedCheckpoint>>),
+    Refused(WitnessRefusal, Option<Box<SignedCheckpoint>>),
 }
 
 impl Witness {
@@ -87,7 +87,7 @@ impl Witness {
     pub async fn offer(
         &self,
         member: MemberId,
-        offered: Offered,
+        offered: OfferedCheckpoint,
         other_witnesses: OtherWitnesses,
         note: SignedCheckpoint,
         at: Timestamp,
@@ -127,7 +127,7 @@ impl Witness {
         lets_go: bool,
     ) -> Result<(), StoreError> {
         let [known, offered] = heads;
-        let why = Unwitnessed::OtherRoot;
+        let why = WitnessRefusal::OtherRoot;
         let write = self.database.write(move |c| {
             Box::pin(async move {
                 if lets_go {
@@ -148,7 +148,7 @@ impl Witness {
         heads: [SignedCheckpoint; 2],
         at: Timestamp,
     ) -> Result<(), StoreError> {
-        let why = Unwitnessed::NotContinued;
+        let why = WitnessRefusal::NotContinued;
         let write = self
             .database
             .write(move |c| Box::pin(async move { keep(c, member, incarnation, why, heads.each_ref(), at).await }));
@@ -217,13 +217,13 @@ impl Witness {
 async fn offer(
     connection: &mut Connection,
     member: MemberId,
-    offered: &Offered,
+    offered: &OfferedCheckpoint,
     other_witnesses: &OtherWitnesses,
     note: SignedCheckpoint,
     at: Timestamp,
 ) -> Result<Witnessed, StoreError> {
     let heads = of(connection, member).await?;
-    let known: Vec<Known> = heads.iter().map(WitnessedLog::known).collect();
+    let known: Vec<WitnessedCheckpoint> = heads.iter().map(WitnessedLog::known).collect();
     let kept = match offered.judge(&known, other_witnesses) {
         Ok(kept) => kept,
         Err(refusal) => {
@@ -244,7 +244,8 @@ async fn offer(
             .await?;
     }
     insert(connection, member, offered.incarnation, &note, at).await?;
-    let is_same = |known: &Known| known.incarnation == offered.incarnation && known.head.size == offered.head.size;
+    let is_same =
+        |known: &WitnessedCheckpoint| known.incarnation == offered.incarnation && known.head.size == offered.head.size;
     let is_new = !known.iter().any(is_same);
     delete_surplus_heads(connection, heads, offered.incarnation).await?;
     Ok(Witnessed::Taken { at, is_new })
@@ -336,7 +337,7 @@ async fn keep(
     connection: &mut Connection,
     member: MemberId,
     incarnation: u64,
-    why: Unwitnessed,
+    why: WitnessRefusal,
     [known, offered]: [&SignedCheckpoint; 2],
     at: Timestamp,
 ) -> Result<(), StoreError> {

@@ -13,11 +13,11 @@ fn log(fork: u64) -> MerkleLog {
     log
 }
 
-fn offer(log: &MerkleLog, size: u64, old_size: u64) -> (Offered, SignedCheckpoint) {
+fn offer(log: &MerkleLog, size: u64, old_size: u64) -> (OfferedCheckpoint, SignedCheckpoint) {
     let origin = log_origin(&"de.comity.example".parse().unwrap(), 1);
     let head = Checkpoint { origin, size, root: log.root_at(size).unwrap() };
     let consistency = log.prove_consistency(size, old_size).unwrap_or_default();
-    let offered = Offered { head: head.clone(), incarnation: 1, old_size, consistency, openings: Vec::new() };
+    let offered = OfferedCheckpoint { head: head.clone(), incarnation: 1, old_size, consistency, openings: Vec::new() };
     let mut note = SignedCheckpoint::unsigned(head);
     note.sign(&SigningKey::from_bytes(&[7; 32]));
     (offered, note)
@@ -45,11 +45,11 @@ async fn a_continuation_is_cosigned_and_a_contradiction_is_kept() {
     assert_eq!(offered(&test, &honest, 70, 60, 5).await, taken(10));
     let known = Some(Box::new(offer(&honest, 70, 0).1));
     for (log, size, old_size, why) in [
-        (&honest, 80, 60, Unwitnessed::OtherSize),
-        (&honest, 60, 60, Unwitnessed::WentBack),
-        (&other, 70, 70, Unwitnessed::OtherRoot),
-        (&other, 90, 70, Unwitnessed::NotContinued),
-        (&other, 90, 70, Unwitnessed::NotContinued),
+        (&honest, 80, 60, WitnessRefusal::OtherSize),
+        (&honest, 60, 60, WitnessRefusal::WentBack),
+        (&other, 70, 70, WitnessRefusal::OtherRoot),
+        (&other, 90, 70, WitnessRefusal::NotContinued),
+        (&other, 90, 70, WitnessRefusal::NotContinued),
     ] {
         assert_eq!(offered(&test, log, size, old_size, 20).await, Witnessed::Refused(why, known.clone()));
     }
@@ -97,7 +97,7 @@ async fn of_concurrent_contradictory_heads_one_history_is_accepted() {
             loop {
                 let (offered, note) = offer(log, 100 + n, old_size);
                 match witness.offer(member("DE"), offered, other_witnesses(), note.clone(), at(1)).await.unwrap() {
-                    Witnessed::Refused(Unwitnessed::OtherSize, Some(known)) => old_size = known.checkpoint.size,
+                    Witnessed::Refused(WitnessRefusal::OtherSize, Some(known)) => old_size = known.checkpoint.size,
                     Witnessed::Taken { .. } => return Some((n % 2, note.checkpoint.size)),
                     Witnessed::Refused(..) => return None,
                 }
@@ -120,7 +120,7 @@ async fn a_restored_store_learns_its_later_heads_again() {
     assert!(test.store.witness().recall(member("DE"), later.clone(), at(20)).await.unwrap());
     assert!(!test.store.witness().recall(member("DE"), later.clone(), at(20)).await.unwrap());
     assert!(!test.store.witness().recall(member("DE"), offer(&honest, 60, 0).1, at(20)).await.unwrap());
-    let refused = Witnessed::Refused(Unwitnessed::NotContinued, Some(Box::new(later)));
+    let refused = Witnessed::Refused(WitnessRefusal::NotContinued, Some(Box::new(later)));
     assert_eq!(offered(&test, &other, 80, 70, 30).await, refused);
 }
 
@@ -140,7 +140,7 @@ async fn the_number_of_kept_heads_is_bounded_with_fewer_old_ones() {
     // Any stored head shows that a history is another one.
     let other = log(sizes[1] - 1);
     let known = Some(Box::new(offer(&long, sizes[1], 0).1));
-    let refused = Witnessed::Refused(Unwitnessed::OtherRoot, known);
+    let refused = Witnessed::Refused(WitnessRefusal::OtherRoot, known);
     assert_eq!(offered(&test, &other, sizes[1], 0, 2).await, refused);
 }
 

@@ -45,7 +45,7 @@ pub(super) fn whole(proven: &ProvenList, entries: usize, home: &Path) -> Result<
 pub(super) fn small_changes(growing: &mut GrowingList, entries: usize, home: &Path) -> Result<[Row; 5], Problem> {
     let (dir, copy) = (home.join("site"), home.join("copy"));
     let (mut list, mut folder) = (
-        FollowedList::new(&growing.genesis(), comity_core::list::export::Known::OWN_NODE, None),
+        FollowedList::new(&growing.genesis(), comity_core::list::export::KnownVoterRule::OWN_NODE, None),
         FollowedFolder::new(&dir, None),
     );
     folder.publish(list.prove(growing.export())?, WITH_PAGES)?;

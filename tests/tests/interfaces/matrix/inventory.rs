@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 
 use comity_api::table::{Listener, RPCS};
 use comity_core::Role::Operator;
-use comity_core::personal_data::holdings::inventory::{Home, INVENTORY, Kept, Search};
+use comity_core::personal_data::holdings::inventory::{Home, INVENTORY, Search, StoredTextKind};
 
 use crate::matrix::ONE_FEDERATION;
 use crate::matrix::fixture::Fixture;
@@ -35,7 +35,7 @@ const NOT_IN_THE_STORY: [&str; 4] =
     ["DeclareLoss.reason", "StartUnconfirmed.reason", "RecallLostRecords.reason", "ObjectToDelistings.reason"];
 
 /// What the inventory says of `TABLE:KIND`, or else of that table.
-fn inventoried(place: &str) -> Vec<&'static Kept> {
+fn inventoried(place: &str) -> Vec<&'static StoredTextKind> {
     let of = |place: &str| Vec::from_iter(INVENTORY.iter().filter(|kept| kept.tables.contains(&place)));
     Some(of(place)).filter(|found| !found.is_empty()).unwrap_or_else(|| of(place.split(':').next().unwrap()))
 }
@@ -66,7 +66,7 @@ async fn compare(typist: &Typist<'_>, member: &str, faults: &mut BTreeSet<String
         if typist.has_number(word) && with_word.any(|it| !by_number.contains(&it["id"].to_string())) {
             faults.insert(format!("{member} does not follow an entry's number in {}", typist.field_of(word)));
         }
-        let is_told = |kept: &Kept| match &kept.search {
+        let is_told = |kept: &StoredTextKind| match &kept.search {
             Search::Finds(place) => {
                 answer["holdings"].as_array().unwrap().iter().any(|it| it["place"] == place.as_str())
             }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Mutex;
 use std::time::Duration;
 
-use comity_api::table::{RPCS, Recording};
+use comity_api::table::{RPCS, RecordingRule};
 use comity_app::WATCH_ENDED;
 use comity_core::audit::access::certificate::LoggedCertificate;
 use comity_core::audit::access::{AccessRecord, Outcome, PAGE_SENT};
@@ -142,9 +142,9 @@ impl Journal {
 /// Checks the fields that every record must have besides those in [`Call`].
 fn find_missing_fields(record: &AccessRecord) -> Option<String> {
     let by_connection = match recording_of(&record.action) {
-        Recording::EachCall => false,
-        Recording::ByConnection => true,
-        Recording::Routine => record.outcome == Outcome::Allowed && record.touched.is_empty(),
+        RecordingRule::EachCall => false,
+        RecordingRule::ByConnection => true,
+        RecordingRule::Routine => record.outcome == Outcome::Allowed && record.touched.is_empty(),
     };
     let member = record.who.as_ref().map(|who| who.trust_domain().to_string());
     let expected = record.member.map(|member| format!("{}.comity.example", member.to_lowercase()));
@@ -157,17 +157,17 @@ fn find_missing_fields(record: &AccessRecord) -> Option<String> {
     (!whole).then(|| format!("a record that does not tell all: {record:?}"))
 }
 
-fn recording_of(action: &str) -> Recording {
-    RPCS.iter().find(|rpc| rpc.name == action).map_or(Recording::EachCall, |rpc| rpc.recording)
+fn recording_of(action: &str) -> RecordingRule {
+    RPCS.iter().find(|rpc| rpc.name == action).map_or(RecordingRule::EachCall, |rpc| rpc.recording)
 }
 
 /// A method that is recorded by connection has only counts of allowed and denied calls, without reasons.
 fn as_it_is_recorded(call: Call) -> Call {
     let denied = call.outcome == Outcome::Denied.as_str();
     match recording_of(&call.action) {
-        Recording::ByConnection if denied => Call { reason: None, ..call },
-        Recording::ByConnection => Call { reason: None, outcome: Outcome::Allowed.as_str(), ..call },
-        Recording::EachCall | Recording::Routine => call,
+        RecordingRule::ByConnection if denied => Call { reason: None, ..call },
+        RecordingRule::ByConnection => Call { reason: None, outcome: Outcome::Allowed.as_str(), ..call },
+        RecordingRule::EachCall | RecordingRule::Routine => call,
     }
 }
 

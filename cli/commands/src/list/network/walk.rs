@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use comity_core::list::EntryId;
-use comity_core::list::entry_graph::{End, EndStatus, EntryGraph, Held, Tie, ties_on_or_all};
+use comity_core::list::entry_graph::{End, EndStatus, EntryGraph, LinkOnDate, Tie, ties_on_or_all};
 use comity_core::values::edtf::DateRange;
 use comity_offline::page::one_line;
 use serde::Serialize;
@@ -29,7 +29,7 @@ struct Step<'a> {
     tie: &'a Tie,
     /// What its dates say about the date that was asked for.
     #[serde(skip_serializing_if = "Option::is_none")]
-    held: Option<Held>,
+    held: Option<LinkOnDate>,
     /// Whether no earlier link leads to its end.
     #[serde(skip)]
     is_first: bool,
@@ -89,7 +89,7 @@ impl<'a> Walk<'a> {
         let mut lines = vec!["digraph network {\n  rankdir=LR;\n  node [shape=box];".to_owned(), node(&self.start, 0)];
         for (at, step) in self.links.iter().enumerate() {
             let Step { from, tie: Tie { relation, end, period }, held, is_first, .. } = step;
-            let style = if held.is_some_and(|held| held != Held::Yes) { ", style=dashed" } else { "" };
+            let style = if held.is_some_and(|held| held != LinkOnDate::Yes) { ", style=dashed" } else { "" };
             lines.extend(is_first.then(|| node(end, at)));
             let (relation, direction) =
                 if relation.is_reversed { (relation.inverse(), ", dir=back") } else { (relation.clone(), "") };
@@ -104,8 +104,8 @@ impl<'a> Walk<'a> {
 }
 
 /// The remark after a link that may not have held on the date.
-fn doubt(held: Option<Held>) -> String {
-    let words = held.filter(|held| *held != Held::Yes).map(Held::words);
+fn doubt(held: Option<LinkOnDate>) -> String {
+    let words = held.filter(|held| *held != LinkOnDate::Yes).map(LinkOnDate::words);
     words.map(|[english, ..]| format!(" [{english}]")).unwrap_or_default()
 }
 

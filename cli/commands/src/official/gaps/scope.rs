@@ -7,7 +7,7 @@ use comity_client::Node;
 use comity_client::answer::ScopeVersion;
 use comity_client::wire::text_or_empty;
 use comity_core::counted;
-use comity_core::official::scope::{Concern, Exclude, Include, Preview, Scope};
+use comity_core::official::scope::{Concern, Exclude, Include, Scope, ScopePreview};
 use comity_core::subjects::subject::SourceRecord;
 use comity_import::text;
 use comity_offline::failure::Failure;
@@ -106,11 +106,11 @@ fn read_file(file: &Path) -> Result<(Scope, Option<u64>), Failure> {
     Ok((scope, file.version))
 }
 
-async fn preview(node: &Node, scope: Option<&Scope>) -> Result<Preview, Failure> {
+async fn preview(node: &Node, scope: Option<&Scope>) -> Result<ScopePreview, Failure> {
     ScopeVersion::preview(node, scope).await.map_err(|error| asked().refused(error))
 }
 
-fn show_preview(preview: &Preview, is_of_file: bool, session: &mut Session<'_>) -> Result<(), Failure> {
+fn show_preview(preview: &ScopePreview, is_of_file: bool, session: &mut Session<'_>) -> Result<(), Failure> {
     session.output.show(preview, |style| {
         let rows = preview.rules.iter().map(|rule| {
             let example = rule.examples.first().map_or("-", String::as_str);
@@ -122,7 +122,7 @@ fn show_preview(preview: &Preview, is_of_file: bool, session: &mut Session<'_>) 
             ]
         });
         let rules = table(style, &["RULE", "SUBJECTS", "ONLY BY IT", "EXAMPLE"], rows.collect());
-        let Preview { in_scope, excluded, added, removed, .. } = preview;
+        let ScopePreview { in_scope, excluded, added, removed, .. } = preview;
         let change =
             if is_of_file { format!("; applying it would add {added} and remove {removed}") } else { String::new() };
         format!("{}\n{in_scope} in scope, {excluded} excluded{change}", rules.trim_end())
@@ -138,7 +138,7 @@ fn shortened(text: &str, max_chars: usize) -> String {
     text.chars().take(max_chars - 1).chain(['…']).collect()
 }
 
-fn warn_of_broad_rules(preview: &Preview, session: &mut Session<'_>) {
+fn warn_of_broad_rules(preview: &ScopePreview, session: &mut Session<'_>) {
     for rule in preview.rules.iter().filter(|rule| rule.is_too_broad) {
         session.output.note(&format!(
             "warning: the rule `{}` brings in {} subjects: use a longer phrase, or a programme with `listed`",

@@ -2,8 +2,8 @@
 
 use comity_core::approvals::action::{CommandAction, KeySignature};
 use comity_core::list::{
-    Accepted, AttachMeasure, Command, CommandId, EndMeasure, EntryId, ExtendHold, Hold, LiftHold, Motion, Object,
-    PublicText, Refusal, Review, Statement, Submission, Table, Vote, Withdraw, check_submission,
+    AcceptedCommand, AttachMeasure, Command, CommandId, EndMeasure, EntryId, ExtendHold, Hold, LiftHold, Motion,
+    Object, PublicText, Refusal, Review, Statement, Submission, Table, Vote, Withdraw, check_submission,
 };
 use comity_core::messages::reason::Reason;
 use comity_core::records::document::DocumentVersion;
@@ -202,7 +202,7 @@ impl BallotSubmitter {
             Company::Batch => self.consensus.submit_in_batch(submission).await,
         };
         match submitted.map_err(AppError::from) {
-            Ok(Accepted { leaf, .. }) => Ok(leaf),
+            Ok(AcceptedCommand { leaf, .. }) => Ok(leaf),
             // The same command was accepted first with other signatures.
             Err(error @ AppError::Refused(Refusal::CommandIdSpent(_))) => {
                 self.accepted_before(&prepared.command).await?.ok_or(error)

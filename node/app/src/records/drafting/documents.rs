@@ -67,11 +67,11 @@ impl RecordEditor {
             violations.push("marking.national", FieldProblem::TierTooLow { tier: counts_as }.explained(problem));
         }
         if let Some(lacking) = self.policies.clearance(author).lacks(counts_as, marking) {
-            use comity_core::records::clearance::Lacking;
+            use comity_core::records::clearance::MissingClearance;
             violations.push(
                 match lacking {
-                    Lacking::Tier => "marking.tier",
-                    Lacking::Compartment => "marking.compartments",
+                    MissingClearance::Tier => "marking.tier",
+                    MissingClearance::Compartment => "marking.compartments",
                 },
                 FieldProblem::AboveClearance,
             );

@@ -9,7 +9,7 @@ use comity_core::audit::access::certificate::names_certificate;
 use comity_core::list::EntryId;
 use comity_core::members::pins::{PINS, PINS_APPLIED, PINS_FROM_FILE};
 use comity_core::messages::reason::Reason;
-use comity_core::messages::rpc::{Recording, Rpc};
+use comity_core::messages::rpc::{RecordingRule, Rpc};
 use comity_core::{MemberId, RecordId, Role, SpiffeId};
 
 use super::period::Period;
@@ -259,7 +259,7 @@ fn is_pin(touch: &Touch) -> bool {
 
 /// Whether the row counts a person's requests for status.
 fn is_routine(touch: &Touch) -> bool {
-    touch.part == Part::Person && Rpc::find(&touch.action).is_some_and(|rpc| rpc.recording == Recording::Routine)
+    touch.part == Part::Person && Rpc::find(&touch.action).is_some_and(|rpc| rpc.recording == RecordingRule::Routine)
 }
 
 /// An id in the form in which the log has it. INVARIANT: an incomplete id is rejected. Otherwise the answer would be that nobody saw the

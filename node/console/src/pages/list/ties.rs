@@ -2,7 +2,7 @@
 
 use comity_client::answer::Entry;
 use comity_core::list::EntryId;
-use comity_core::list::entry_graph::{EntryGraph, Held, Tie, ties_on_or_all};
+use comity_core::list::entry_graph::{EntryGraph, LinkOnDate, Tie, ties_on_or_all};
 use comity_core::values::edtf::DateRange;
 use comity_design::{Branch, Picture};
 
@@ -52,7 +52,7 @@ impl Ties {
             let ties = ties_on_or_all(ties, date);
             let page_of = |tie: &Tie| tie.end.entry.as_ref().map(|id| page(id, date));
             for is_uncertain in [false, true] {
-                let ties = ties.iter().filter(|(_, held)| held.is_some_and(|it| it != Held::Yes) == is_uncertain);
+                let ties = ties.iter().filter(|(_, held)| held.is_some_and(|it| it != LinkOnDate::Yes) == is_uncertain);
                 rows.extend(ties.clone().map(|(tie, held)| {
                     let remark = held.and_then(|it| it.words().into_iter().nth(language as usize)).unwrap_or_default();
                     let end = Cell { to: page_of(tie).unwrap_or_default(), ..end_cell(language, &tie.end) };

@@ -40,7 +40,7 @@ enum Stored {
     "expected 1 to {} items of one kind, votes with one choice, and delistings on one ground",
     BatchAction::ITEMS_MAX
 )]
-pub struct InvalidSet;
+pub struct InvalidBatch;
 
 impl BatchAction {
     pub const ITEMS_MAX: usize = 1_000;
@@ -56,14 +56,14 @@ impl BatchAction {
         items: Vec<CommandAction>,
         entry_texts: BTreeMap<EntryId, Hex32>,
         class: BallotClass,
-    ) -> Result<Self, InvalidSet> {
+    ) -> Result<Self, InvalidBatch> {
         let key = |item: &CommandAction| {
             let ground = if let CommandAction::Motion { motion, .. } = item { motion.ground() } else { None };
             Some((kind_of(item, class)?, ground))
         };
-        let first = items.first().and_then(key).ok_or(InvalidSet)?;
+        let first = items.first().and_then(key).ok_or(InvalidBatch)?;
         if items.len() > Self::ITEMS_MAX || items.iter().any(|item| key(item) != Some(first)) {
-            return Err(InvalidSet);
+            return Err(InvalidBatch);
         }
         Ok(Self { kind: first.0, class, items, entry_texts })
     }
@@ -129,9 +129,9 @@ fn kind_of(item: &CommandAction, class: BallotClass) -> Option<BatchKind> {
 }
 
 impl TryFrom<Stored> for BatchAction {
-    type Error = InvalidSet;
+    type Error = InvalidBatch;
 
-    fn try_from(Stored::Set { items, entry_texts, about_delistings }: Stored) -> Result<Self, InvalidSet> {
+    fn try_from(Stored::Set { items, entry_texts, about_delistings }: Stored) -> Result<Self, InvalidBatch> {
         Self::new(items, entry_texts, BallotClass::new(about_delistings))
     }
 }
@@ -163,7 +163,7 @@ mod tests {
         for items in [vec![], vec![vote(Choice::Yes); 1_001], vec![vote(Choice::Yes), vote(Choice::No)], vec![lift]] {
             let stored = canonical::to_vec(&serde_json::json!({ "set": { "items": items } }));
             assert!(canonical::from_slice::<BatchAction>(&stored).is_err());
-            assert_eq!(set(items), Err(InvalidSet));
+            assert_eq!(set(items), Err(InvalidBatch));
         }
     }
 
@@ -184,7 +184,7 @@ mod tests {
             assert_eq!(canonical::from_slice::<BatchAction>(&canonical::to_vec(&set)).unwrap(), set);
         }
         for grounds in [[Ground::Death, Ground::Other], [Ground::CourtAnnulment; 2], [Ground::MistakenIdentity; 2]] {
-            assert_eq!(set(grounds.map(delist).into()), Err(InvalidSet));
+            assert_eq!(set(grounds.map(delist).into()), Err(InvalidBatch));
         }
     }
 }

@@ -23,5 +23,5 @@ pub use self::format::{
     FORMAT, HEADER_MAX_BYTES, InvalidBundle, NOTE_MAX_BYTES, OLDER_MAX, RECORD_MAX_BYTES, RUN_LEAVES, SIZE_MAX,
 };
 pub use self::header::{Header, OlderHead, Shape};
-pub use self::verify::{BundleVerifier, LeafBytes, Proven};
+pub use self::verify::{BundleContents, BundleVerifier, LeafBytes};
 pub use self::write::{hashes_after_run, hashes_before, leaf_block, run_end, whole};

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::audit::access::bundle::{InvalidBundle, LeafBytes, Proven};
+use crate::audit::access::bundle::{BundleContents, InvalidBundle, LeafBytes};
 use crate::audit::access::{AccessRecord, PAGE_RECEIVED, PAGE_SENT};
 use crate::members::member::MemberId;
 use crate::records::record::VersionId;
@@ -102,7 +102,7 @@ impl Side {
     }
 
     /// Sets the period that the bundle covers, once it is proven. `cosigned` is the time of the first cosignature of its checkpoint.
-    pub fn covers(&mut self, proven: &Proven, cosigned: Option<Timestamp>) {
+    pub fn covers(&mut self, proven: &BundleContents, cosigned: Option<Timestamp>) {
         let (first, last) = proven.times.unzip();
         let header = &proven.header;
         // If the bundle reaches the end of the log, it also proves that nothing came between its last leaf and shortly before the

@@ -17,7 +17,7 @@ pub fn incarnation_of(origin: &str, trust_domain: &TrustDomain) -> Option<u64> {
 
 /// The leaf that began an incarnation, with the proof that it is in the log.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Opening {
+pub struct OpeningLeaf {
     /// The number of the leaf.
     pub n: u64,
     pub leaf: AccessLeaf,
@@ -30,7 +30,7 @@ pub const OPENINGS_MAX: usize = 16;
 
 /// A checkpoint that a log offers for a cosignature. The log's own signature was checked before.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Offered {
+pub struct OfferedCheckpoint {
     pub head: Checkpoint,
     pub incarnation: u64,
     /// The size that this witness cosigned last, as far as the log knows.
@@ -39,12 +39,12 @@ pub struct Offered {
     pub consistency: Vec<Hex32>,
     /// The leaves that began this incarnation and earlier ones. The first incarnation has none. Earlier ones are sent because a witness may
     /// have missed some.
-    pub openings: Vec<Opening>,
+    pub openings: Vec<OpeningLeaf>,
 }
 
 /// A checkpoint that this witness cosigned.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Known {
+pub struct WitnessedCheckpoint {
     pub head: Checkpoint,
     pub incarnation: u64,
     /// Whether the log has declared leaves of it as lost since. Then the log does not continue from it.
@@ -63,13 +63,13 @@ pub struct OtherWitnesses {
 /// Why a checkpoint is not cosigned, and the cosigned one that contradicts it. The log may continue from that one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Refusal<'a> {
-    pub why: Unwitnessed,
-    pub known: Option<&'a Known>,
+    pub why: WitnessRefusal,
+    pub known: Option<&'a WitnessedCheckpoint>,
 }
 
 /// Why a checkpoint is not cosigned.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-pub enum Unwitnessed {
+pub enum WitnessRefusal {
     /// The log expected this witness at another size. The answer tells it the right one.
     #[error("this witness saw another size last")]
     OtherSize,
@@ -91,7 +91,7 @@ pub enum Unwitnessed {
     KeptUnconfirmed,
 }
 
-impl Unwitnessed {
+impl WitnessRefusal {
     /// Whether the two checkpoints prove together that the log was rewritten. Such evidence is kept.
     pub const fn is_evidence(self) -> bool {
         matches!(self, Self::OtherRoot | Self::NotContinued | Self::NotDeclared)
@@ -110,7 +110,7 @@ impl Unwitnessed {
     }
 }
 
-impl Offered {
+impl OfferedCheckpoint {
     /// Whether this witness may cosign the checkpoint. `known` are those that it cosigned before, in order; only the last one is required.
     /// If leaves were declared as lost, returns how many of the cosigned leaves were kept.
     ///
@@ -118,15 +118,19 @@ impl Offered {
     /// Why it may not. INVARIANT: within an incarnation, a witness only cosigns what continues its last cosigned checkpoint. For a later
     /// incarnation, the leaves that the log says it kept must be confirmed by this witness, or by half of all witnesses (rounded up), which
     /// have cosigned the same checkpoint. Nothing is cosigned that contradicts a cosigned checkpoint of the kept leaves.
-    pub fn judge<'a>(&self, known: &'a [Known], other_witnesses: &OtherWitnesses) -> Result<Option<u64>, Refusal<'a>> {
+    pub fn judge<'a>(
+        &self,
+        known: &'a [WitnessedCheckpoint],
+        other_witnesses: &OtherWitnesses,
+    ) -> Result<Option<u64>, Refusal<'a>> {
         let Some(last) = known.last() else {
             let is_opened = self.incarnation == 1 || self.loss_of(self.incarnation).is_some();
-            return if is_opened { Ok(None) } else { Err(Refusal { why: Unwitnessed::NotDeclared, known: None }) };
+            return if is_opened { Ok(None) } else { Err(Refusal { why: WitnessRefusal::NotDeclared, known: None }) };
         };
         let (old, new) = (&last.head, &self.head);
         let refused = |why, known| Err(Refusal { why, known: Some(known) });
         if self.incarnation < last.incarnation {
-            return refused(Unwitnessed::WentBack, last);
+            return refused(WitnessRefusal::WentBack, last);
         }
         if self.incarnation > last.incarnation {
             return self.check_continues_after_loss(known, last, other_witnesses);
@@ -136,19 +140,19 @@ impl Offered {
                 known.incarnation == self.incarnation && known.head.size == new.size && known.head.root != new.root
             });
             return match same {
-                Some(other) => refused(Unwitnessed::OtherRoot, other),
-                None if new.size < old.size => refused(Unwitnessed::WentBack, last),
+                Some(other) => refused(WitnessRefusal::OtherRoot, other),
+                None if new.size < old.size => refused(WitnessRefusal::WentBack, last),
                 None => Ok(None),
             };
         }
         self.check_continues_from(last)
     }
 
-    fn check_continues_from<'a>(&self, known: &'a Known) -> Result<Option<u64>, Refusal<'a>> {
+    fn check_continues_from<'a>(&self, known: &'a WitnessedCheckpoint) -> Result<Option<u64>, Refusal<'a>> {
         let why = match self.old_size {
-            size if size != known.head.size => Unwitnessed::OtherSize,
+            size if size != known.head.size => WitnessRefusal::OtherSize,
             _ if self.continues(&known.head) => return Ok(None),
-            _ => Unwitnessed::NotContinued,
+            _ => WitnessRefusal::NotContinued,
         };
         Err(Refusal { why, known: Some(known) })
     }
@@ -156,11 +160,11 @@ impl Offered {
     /// The log was restored after this witness cosigned it last.
     fn check_continues_after_loss<'a>(
         &self,
-        known: &'a [Known],
-        last: &'a Known,
+        known: &'a [WitnessedCheckpoint],
+        last: &'a WitnessedCheckpoint,
         other_witnesses: &OtherWitnesses,
     ) -> Result<Option<u64>, Refusal<'a>> {
-        let undeclared = Err(Refusal { why: Unwitnessed::NotDeclared, known: Some(last) });
+        let undeclared = Err(Refusal { why: WitnessRefusal::NotDeclared, known: Some(last) });
         let opened: Vec<DeclaredLoss> = self.openings.iter().filter_map(|opening| self.read(opening)).collect();
         if opened.iter().all(|loss| loss.incarnation != self.incarnation) {
             return undeclared;
@@ -175,7 +179,7 @@ impl Offered {
             return if is_other { undeclared } else { self.check_continues_from(last) };
         }
         // This witness may have missed an earlier loss, or lost its own store. The log still declares it.
-        let is_lost = |known: &Known| {
+        let is_lost = |known: &WitnessedCheckpoint| {
             let later = opened.iter().filter(|loss| loss.incarnation > known.incarnation);
             known.is_lost || later.flat_map(|loss| &loss.lost).any(|lost| lost.covers(&known.head))
         };
@@ -196,7 +200,7 @@ impl Offered {
                 let before = known.iter().rev().find(|known| known.head.size <= least && !is_lost(known));
                 before.map_or(Ok(Some(0)), |before| self.check_continues_from(before).map(|_| Some(before.head.size)))
             }
-            None => Err(Refusal { why: Unwitnessed::KeptUnconfirmed, known: Some(last) }),
+            None => Err(Refusal { why: WitnessRefusal::KeptUnconfirmed, known: Some(last) }),
         }
     }
 
@@ -210,7 +214,7 @@ impl Offered {
     }
 
     /// Reads the loss that a leaf declares, if the leaf is in the log.
-    fn read(&self, opening: &Opening) -> Option<DeclaredLoss> {
+    fn read(&self, opening: &OpeningLeaf) -> Option<DeclaredLoss> {
         let hash = opening.leaf.hash();
         if !merkle::check_inclusion(&opening.inclusion, self.head.size, self.head.root, opening.n, hash) {
             return None;

@@ -62,8 +62,8 @@ impl Log {
         Checkpoint { origin, size, root: self.tree.root_at(size).unwrap() }
     }
 
-    fn offers(&self, size: u64, old_size: u64) -> Offered {
-        Offered {
+    fn offers(&self, size: u64, old_size: u64) -> OfferedCheckpoint {
+        OfferedCheckpoint {
             head: self.head(size),
             incarnation: self.incarnation,
             old_size,
@@ -74,7 +74,7 @@ impl Log {
                 .filter(|(n, _)| *n < size)
                 .map(|(n, leaf)| {
                     let inclusion = self.tree.prove_inclusion(size, *n).unwrap();
-                    Opening { n: *n, leaf: leaf.clone(), inclusion }
+                    OpeningLeaf { n: *n, leaf: leaf.clone(), inclusion }
                 })
                 .collect(),
         }
@@ -83,15 +83,19 @@ impl Log {
 
 /// A witness that keeps every checkpoint that it cosigns.
 #[derive(Default)]
-struct Witness(Vec<Known>);
+struct Witness(Vec<WitnessedCheckpoint>);
 
 impl Witness {
-    fn offer(&mut self, offered: &Offered) -> Result<(), (Unwitnessed, u64)> {
+    fn offer(&mut self, offered: &OfferedCheckpoint) -> Result<(), (WitnessRefusal, u64)> {
         match offered.judge(&self.0, &ALONE) {
             Ok(kept) => {
                 let kept = kept.unwrap_or(u64::MAX);
                 self.0.iter_mut().for_each(|known| known.is_lost |= known.head.size > kept);
-                self.0.push(Known { head: offered.head.clone(), incarnation: offered.incarnation, is_lost: false });
+                self.0.push(WitnessedCheckpoint {
+                    head: offered.head.clone(),
+                    incarnation: offered.incarnation,
+                    is_lost: false,
+                });
                 Ok(())
             }
             Err(refusal) => Err((refusal.why, refusal.known.map_or(0, |known| known.head.size))),
@@ -99,15 +103,15 @@ impl Witness {
     }
 
     /// Asks as a log's node does: if the witness is at another size, it asks again from there.
-    fn ask(&mut self, log: &Log, size: u64) -> Result<(), Unwitnessed> {
+    fn ask(&mut self, log: &Log, size: u64) -> Result<(), WitnessRefusal> {
         let mut old_size = 0;
         for _ in 0..3 {
             match self.offer(&log.offers(size, old_size)) {
-                Err((Unwitnessed::OtherSize, known)) => old_size = known,
+                Err((WitnessRefusal::OtherSize, known)) => old_size = known,
                 other => return other.map_err(|(why, _)| why),
             }
         }
-        Err(Unwitnessed::OtherSize)
+        Err(WitnessRefusal::OtherSize)
     }
 }
 
@@ -136,7 +140,7 @@ proptest! {
                     cosigned.push((is_forged, size));
                 }
                 Err((why, _)) if why.is_evidence() => prop_assert!(!same_history, "{why} is no evidence"),
-                Err((Unwitnessed::WentBack, _)) => prop_assert!(!goes_on),
+                Err((WitnessRefusal::WentBack, _)) => prop_assert!(!goes_on),
                 Err((why, _)) => prop_assert!(last.is_some_and(|last| last != old_size), "{why}"),
             }
         }
@@ -201,14 +205,14 @@ proptest! {
                     prop_assert!(there || known.is_lost, "{known:?}");
                     prop_assert!(given_up || !known.is_lost, "{known:?}");
                 }
-            } else if matches!(judged, Err(Unwitnessed::OtherSize | Unwitnessed::WentBack)) {
+            } else if matches!(judged, Err(WitnessRefusal::OtherSize | WitnessRefusal::WentBack)) {
                 prop_assert!(false, "{judged:?}");
             }
         }
         // The log never returns to an earlier incarnation.
         let first = Log::new(40, 40);
         if witness.0.last().unwrap().incarnation > 1 {
-            prop_assert_eq!(witness.ask(&first, 40), Err(Unwitnessed::WentBack));
+            prop_assert_eq!(witness.ask(&first, 40), Err(WitnessRefusal::WentBack));
         }
     }
 }
@@ -216,11 +220,11 @@ proptest! {
 #[test]
 fn kept_leaves_must_be_those_that_the_witness_cosigned() {
     let before = Log::new(40, 40);
-    let refused = Err(Unwitnessed::KeptUnconfirmed);
+    let refused = Err(WitnessRefusal::KeptUnconfirmed);
     for (seen, first, fork, expected) in [
         (vec![10, 30], 10, 40, Ok(())),
         (vec![10, 30], 0, 20, Ok(())),
-        (vec![10, 30], 10, 5, Err(Unwitnessed::NotContinued)),
+        (vec![10, 30], 10, 5, Err(WitnessRefusal::NotContinued)),
         // The log says that it kept these leaves, but no cosigned checkpoint ends there. They may have been changed.
         (vec![10, 30], 25, 20, refused),
         (vec![10, 30], 25, 40, refused),
@@ -247,7 +251,7 @@ fn a_witness_that_cannot_confirm_kept_leaves_needs_half_of_the_others() {
         |cosigned| offered.judge(&witness.0, &OtherWitnesses { others: 3, cosigned }).map_err(|refusal| refusal.why);
     assert_eq!(
         [0, 1, 2].map(judged),
-        [Err(Unwitnessed::KeptUnconfirmed), Err(Unwitnessed::KeptUnconfirmed), Ok(Some(0))]
+        [Err(WitnessRefusal::KeptUnconfirmed), Err(WitnessRefusal::KeptUnconfirmed), Ok(Some(0))]
     );
 }
 
@@ -256,13 +260,13 @@ fn a_witness_that_cannot_confirm_kept_leaves_needs_half_of_the_others() {
 fn other_witnesses_cannot_overrule_a_contradiction() {
     let before = Log::new(40, 40);
     let confirmed = OtherWitnesses { others: 3, cosigned: 2 };
-    for (fork, expected) in [(40, Ok(Some(10))), (9, Err(Unwitnessed::NotContinued))] {
+    for (fork, expected) in [(40, Ok(Some(10))), (9, Err(WitnessRefusal::NotContinued))] {
         let mut witness = Witness::default();
         [5, 10, 30].into_iter().for_each(|size| witness.ask(&before, size).unwrap());
         let mut after = Log::new(25, fork);
         after.declare(vec![lost(&before, 20, 35)]);
         let judged = |old_size| after.offers(26, old_size).judge(&witness.0, &confirmed).map_err(|refusal| refusal.why);
-        assert_eq!([judged(30), judged(10)], [Err(Unwitnessed::OtherSize), expected], "{fork}");
+        assert_eq!([judged(30), judged(10)], [Err(WitnessRefusal::OtherSize), expected], "{fork}");
     }
 }
 
@@ -294,7 +298,10 @@ fn a_witness_that_missed_restores_gets_all_declarations() {
     let mut without = third.offers(22, 0);
     without.openings.remove(0);
     without.old_size = 30;
-    assert_eq!(witness.offer(&without), Err((Unwitnessed::OtherSize, 30)).or(Err((Unwitnessed::NotDeclared, 30))));
+    assert_eq!(
+        witness.offer(&without),
+        Err((WitnessRefusal::OtherSize, 30)).or(Err((WitnessRefusal::NotDeclared, 30)))
+    );
     assert_eq!(witness.ask(&third, 22), Ok(()));
     assert!(!witness.0[0].is_lost && witness.0[1].is_lost);
 }
@@ -306,7 +313,8 @@ fn leaves_declared_as_lost_do_not_contradict_the_log() {
     let mut second = Log::of(1, []);
     second.declare(vec![lost(&first, 0, 40)]);
     (0..60).for_each(|n: u64| second.append(merkle::leaf_hash(&n.to_be_bytes())));
-    let known = |log: &Log, size| Known { head: log.head(size), incarnation: log.incarnation, is_lost: false };
+    let known =
+        |log: &Log, size| WitnessedCheckpoint { head: log.head(size), incarnation: log.incarnation, is_lost: false };
     let remembered = [known(&first, 30), known(&second, 50)];
     let mut third = Log::of(2, second.leaves.iter().take(41).copied());
     third.openings = second.openings.clone();
@@ -321,16 +329,16 @@ fn only_a_declared_loss_begins_an_incarnation() {
     log.declare(Vec::new());
     let good = log.offers(6, 0);
     assert_eq!(good.judge(&[], &ALONE), Ok(None));
-    let bent = |bend: &dyn Fn(&mut Offered)| {
+    let bent = |bend: &dyn Fn(&mut OfferedCheckpoint)| {
         let mut offered = good.clone();
         bend(&mut offered);
         offered.judge(&[], &ALONE).map_err(|refusal| refusal.why)
     };
-    assert_eq!(bent(&|o| o.openings.clear()), Err(Unwitnessed::NotDeclared));
-    assert_eq!(bent(&|o| o.incarnation = 3), Err(Unwitnessed::NotDeclared));
-    assert_eq!(bent(&|o| o.openings[0].n = 4), Err(Unwitnessed::NotDeclared));
-    assert_eq!(bent(&|o| o.openings[0].leaf.salt = Hex32([9; 32])), Err(Unwitnessed::NotDeclared));
-    assert_eq!(bent(&|o| o.openings[0].inclusion.clear()), Err(Unwitnessed::NotDeclared));
+    assert_eq!(bent(&|o| o.openings.clear()), Err(WitnessRefusal::NotDeclared));
+    assert_eq!(bent(&|o| o.incarnation = 3), Err(WitnessRefusal::NotDeclared));
+    assert_eq!(bent(&|o| o.openings[0].n = 4), Err(WitnessRefusal::NotDeclared));
+    assert_eq!(bent(&|o| o.openings[0].leaf.salt = Hex32([9; 32])), Err(WitnessRefusal::NotDeclared));
+    assert_eq!(bent(&|o| o.openings[0].inclusion.clear()), Err(WitnessRefusal::NotDeclared));
 }
 
 #[test]

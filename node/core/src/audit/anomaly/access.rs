@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use crate::audit::access::{AccessRecord, AccessedResource, NOT_RELEASED, NOTHING_SHOWN, Outcome, PAGE_SENT};
 use crate::audit::anomaly::finding::Identity;
-use crate::audit::anomaly::track::{Shown, Weight};
+use crate::audit::anomaly::track::{ReadRecordKey, Weight};
 use crate::list::BallotId;
 use crate::members::member::MemberId;
 use crate::members::spiffe::Role;
@@ -75,8 +75,9 @@ impl<'a> Access<'a> {
     }
 
     pub(super) fn shown(&self) -> impl Iterator<Item = Weight> {
-        let record = |id: &RecordId| Weight::Record { shown: Shown::Record(*id), is_text: self.texts.contains(id) };
-        let ballot = |id: &BallotId| Weight::Record { shown: Shown::Ballot(*id), is_text: false };
+        let record =
+            |id: &RecordId| Weight::Record { shown: ReadRecordKey::Record(*id), is_text: self.texts.contains(id) };
+        let ballot = |id: &BallotId| Weight::Record { shown: ReadRecordKey::Ballot(*id), is_text: false };
         self.records.iter().map(record).chain(self.ballots.iter().map(ballot))
     }
 

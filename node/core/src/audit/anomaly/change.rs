@@ -27,7 +27,7 @@ struct Change {
 
 /// New records that a reader got after a change.
 #[derive(Debug)]
-struct Gained {
+struct NewlyReadRecords {
     change: Change,
     records: BTreeSet<RecordId>,
     /// Those of them of which a text was shown.
@@ -44,7 +44,7 @@ pub(super) struct Changes {
     /// The last change of people's clearances.
     of_people: Option<Change>,
     known: BTreeSet<(Identity, RecordId)>,
-    gained: BTreeMap<Identity, Gained>,
+    gained: BTreeMap<Identity, NewlyReadRecords>,
     forgotten: u64,
 }
 
@@ -117,7 +117,7 @@ impl Changes {
             self.gained.pop_first();
             self.forgotten += 1;
         }
-        let gained = self.gained.entry(who.clone()).or_insert_with(|| Gained {
+        let gained = self.gained.entry(who.clone()).or_insert_with(|| NewlyReadRecords {
             change,
             records: BTreeSet::new(),
             texts: BTreeSet::new(),

@@ -23,14 +23,14 @@ pub(super) enum Weight {
     /// This many accesses.
     Many(u64),
     Record {
-        shown: Shown,
+        shown: ReadRecordKey,
         is_text: bool,
     },
 }
 
 /// What counts as one record that was read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Shown {
+pub(super) enum ReadRecordKey {
     Record(RecordId),
     Ballot(BallotId),
 }
@@ -73,9 +73,9 @@ struct Event {
 struct Track {
     window: VecDeque<Event>,
     sum: u64,
-    distinct: BTreeMap<Shown, usize>,
+    distinct: BTreeMap<ReadRecordKey, usize>,
     /// Those of them of which a text was shown.
-    texts: BTreeMap<Shown, usize>,
+    texts: BTreeMap<ReadRecordKey, usize>,
     /// The latest time so far. Records of the same moment can be written out of order.
     now: Option<Timestamp>,
     last_leaf: u64,
@@ -213,7 +213,7 @@ impl Track {
     }
 }
 
-fn remove_once(counts: &mut BTreeMap<Shown, usize>, shown: Shown) {
+fn remove_once(counts: &mut BTreeMap<ReadRecordKey, usize>, shown: ReadRecordKey) {
     match counts.get_mut(&shown) {
         Some(times) if *times > 1 => *times -= 1,
         _ => _ = counts.remove(&shown),

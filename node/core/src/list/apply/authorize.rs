@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::list::checked::Checked;
+use crate::list::checked::CheckedCommand;
 use crate::list::command::Command;
 use crate::list::refusal::Refusal;
 use crate::list::state::ListState;
@@ -43,7 +43,7 @@ impl ListState {
     }
 
     /// Checks the member's status and the signatures. Returns the member's decision key.
-    pub(super) fn authorize(&self, checked: &Checked) -> Result<PublicKey, Refusal> {
+    pub(super) fn authorize(&self, checked: &CheckedCommand) -> Result<PublicKey, Refusal> {
         let command = checked.command();
         let (member, standing) = (command.member(), self.sender(command)?);
         match command {
@@ -67,18 +67,18 @@ impl ListState {
     }
 }
 
-fn refused(checked: &Checked, problem: String) -> Refusal {
+fn refused(checked: &CheckedCommand, problem: String) -> Refusal {
     Refusal::Signature { member: checked.command().member(), problem }
 }
 
-fn must_sign(checked: &Checked, key: &PublicKey, which: &str) -> Result<(), Refusal> {
+fn must_sign(checked: &CheckedCommand, key: &PublicKey, which: &str) -> Result<(), Refusal> {
     if checked.is_signed_by(key) {
         return Ok(());
     }
     Err(refused(checked, format!("not signed with the {which} key {} of the roster", KeyId::of(&key.0))))
 }
 
-fn only_signed_by(checked: &Checked, key: &PublicKey, which: &str) -> Result<(), Refusal> {
+fn only_signed_by(checked: &CheckedCommand, key: &PublicKey, which: &str) -> Result<(), Refusal> {
     must_sign(checked, key, which)?;
     match checked.envelope().signatures.len() {
         1 => Ok(()),
@@ -93,12 +93,12 @@ fn new_keys<const N: usize>(keys: [(&'static str, Option<PublicKey>); N]) -> New
     keys.into_iter().filter_map(|(which, key)| Some((which, key?))).collect()
 }
 
-fn signers(checked: &Checked) -> BTreeSet<KeyId> {
+fn signers(checked: &CheckedCommand) -> BTreeSet<KeyId> {
     checked.envelope().signatures.iter().map(|signature| signature.keyid).collect()
 }
 
 /// Checks that each new key signed, and the key that signs for the member. Returns their ids.
-fn signed_by_new(checked: &Checked, speaks: &PublicKey, new: &NewKeys) -> Result<BTreeSet<KeyId>, Refusal> {
+fn signed_by_new(checked: &CheckedCommand, speaks: &PublicKey, new: &NewKeys) -> Result<BTreeSet<KeyId>, Refusal> {
     let mut accounted = BTreeSet::from([KeyId::of(&speaks.0)]);
     for (which, key) in new {
         let id = KeyId::of(&key.0);
@@ -111,7 +111,7 @@ fn signed_by_new(checked: &Checked, speaks: &PublicKey, new: &NewKeys) -> Result
     Ok(accounted)
 }
 
-fn no_stranger(signed: &BTreeSet<KeyId>, accounted: &BTreeSet<KeyId>, checked: &Checked) -> Result<(), Refusal> {
+fn no_stranger(signed: &BTreeSet<KeyId>, accounted: &BTreeSet<KeyId>, checked: &CheckedCommand) -> Result<(), Refusal> {
     match signed.difference(accounted).next() {
         Some(stranger) => Err(refused(checked, format!("key {stranger} is none that signs this command"))),
         None => Ok(()),
@@ -120,7 +120,7 @@ fn no_stranger(signed: &BTreeSet<KeyId>, accounted: &BTreeSet<KeyId>, checked: &
 
 /// INVARIANT: the decision key signed, each new key signed (which proves that somebody holds it), and two different registered people
 /// signed if the member requires it. There is no other signature, so nobody can add one to an accepted envelope.
-fn signed_by_member(checked: &Checked, standing: &MemberState) -> Result<(), Refusal> {
+fn signed_by_member(checked: &CheckedCommand, standing: &MemberState) -> Result<(), Refusal> {
     let command = checked.command();
     must_sign(checked, &standing.row.decision_key, "decision")?;
     let new_keys = match command {

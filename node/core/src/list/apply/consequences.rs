@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use crate::list::apply::Step;
 use crate::list::ballot::{Ballot, BallotState};
 use crate::list::ballot_outcome::BallotOutcome;
-use crate::list::checked::Checked;
+use crate::list::checked::CheckedCommand;
 use crate::list::command::{
     Acknowledge, BallotId, Choice, Command, CommandId, ExtendHold, Hold, LiftHold, Motion, Object, Table, Vote,
     Withdraw,
@@ -46,7 +46,7 @@ impl ListState {
         let mut state = Self::with_roster(std::sync::Arc::clone(&self.genesis), self.roster.clone());
         state.rules_version = self.rules_version;
         state.list_time = self.list_time;
-        let checked = Checked::unsigned(command.clone());
+        let checked = CheckedCommand::unsigned(command.clone());
         state.execute(command, &mut Step { checked: &checked, decision_key, leaf: 0, events: Vec::new() })
     }
 
@@ -69,7 +69,7 @@ impl ListState {
                 (&ballot.motion, self.answer_command(member, ballot, BallotAnswer::Acknowledge))
             }
         };
-        let checked = Checked::unsigned(command);
+        let checked = CheckedCommand::unsigned(command);
         let id = checked.command().ballot().unwrap_or_else(|| checked.payload_hash());
         let mut step = Step { checked: &checked, decision_key: standing.row.decision_key, leaf: 0, events: Vec::new() };
         let former = self.former_entry(motion);

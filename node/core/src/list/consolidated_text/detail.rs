@@ -27,7 +27,7 @@ pub struct MergedDetail {
 
 /// How a text has a detail, in exactly its spelling.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Stated {
+pub(super) enum DetailPresence {
     Not,
     /// Only as a weak name, or as the number of a forged document.
     WithDoubt,
@@ -50,23 +50,23 @@ impl Detail {
         }
     }
 
-    pub(super) fn stated(&self) -> Stated {
+    pub(super) fn stated(&self) -> DetailPresence {
         match self {
             Self::Name(name) => stated_name(name),
-            Self::BirthDate(_) => Stated::Firmly,
+            Self::BirthDate(_) => DetailPresence::Firmly,
             Self::Identifier(number) => stated_number(number),
         }
     }
 
-    pub(super) fn stated_in(&self, subject: &Subject) -> Stated {
+    pub(super) fn stated_in(&self, subject: &Subject) -> DetailPresence {
         let firmest = match self {
             Self::Name(name) => subject.names.iter().filter(|own| own.full == name.full).map(stated_name).max(),
-            Self::BirthDate(date) => subject.birth_dates.contains(date).then_some(Stated::Firmly),
+            Self::BirthDate(date) => subject.birth_dates.contains(date).then_some(DetailPresence::Firmly),
             Self::Identifier(number) => {
                 subject.identifiers.iter().filter(|own| own.value == number.value).map(stated_number).max()
             }
         };
-        firmest.unwrap_or(Stated::Not)
+        firmest.unwrap_or(DetailPresence::Not)
     }
 
     /// The same name as a weak one, or the same number as a forged one.
@@ -104,10 +104,10 @@ impl Detail {
     }
 }
 
-fn stated_name(name: &Name) -> Stated {
-    if name.quality == NameQuality::Weak { Stated::WithDoubt } else { Stated::Firmly }
+fn stated_name(name: &Name) -> DetailPresence {
+    if name.quality == NameQuality::Weak { DetailPresence::WithDoubt } else { DetailPresence::Firmly }
 }
 
-fn stated_number(number: &Identifier) -> Stated {
-    if number.is_forged() { Stated::WithDoubt } else { Stated::Firmly }
+fn stated_number(number: &Identifier) -> DetailPresence {
+    if number.is_forged() { DetailPresence::WithDoubt } else { DetailPresence::Firmly }
 }

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::list::EntryId;
-use crate::list::consolidated_text::detail::{Detail, Stated};
+use crate::list::consolidated_text::detail::{Detail, DetailPresence};
 use crate::subjects::subject::Subject;
 use crate::values::canonical;
 
@@ -44,7 +44,7 @@ impl Supply {
 
     /// Whether an earlier text has had its spelling, and this one lacks it. In edition 9 nothing else ends it.
     pub(super) fn is_removed_by(&self, voted: &Subject) -> bool {
-        self.was_own && self.detail.stated_in(voted) == Stated::Not
+        self.was_own && self.detail.stated_in(voted) == DetailPresence::Not
     }
 
     fn is_ended_by(&self, voted: &Subject) -> bool {
@@ -58,11 +58,11 @@ impl Supply {
     }
 
     /// What is left of it while the entry has this voted text.
-    pub(super) fn stated_beside(&self, voted: &Subject) -> Stated {
+    pub(super) fn stated_beside(&self, voted: &Subject) -> DetailPresence {
         match self.detail.stated_in(voted) {
-            _ if self.is_ended_by(voted) => Stated::Not,
-            Stated::WithDoubt if self.was_undoubted => Stated::WithDoubt,
-            _ if self.came_with_doubt => Stated::WithDoubt,
+            _ if self.is_ended_by(voted) => DetailPresence::Not,
+            DetailPresence::WithDoubt if self.was_undoubted => DetailPresence::WithDoubt,
+            _ if self.came_with_doubt => DetailPresence::WithDoubt,
             _ => self.detail.stated(),
         }
     }
@@ -70,9 +70,9 @@ impl Supply {
     /// The detail as it counts beside this voted text.
     pub(super) fn left_beside(&self, voted: &Subject) -> Option<Detail> {
         match self.stated_beside(voted) {
-            Stated::Not => None,
-            Stated::WithDoubt => Some(self.detail.clone().with_doubt()),
-            Stated::Firmly => Some(self.detail.clone()),
+            DetailPresence::Not => None,
+            DetailPresence::WithDoubt => Some(self.detail.clone().with_doubt()),
+            DetailPresence::Firmly => Some(self.detail.clone()),
         }
     }
 }
@@ -92,8 +92,9 @@ impl MergerInputs {
         self.0.extend(Detail::all_of(voted).map(|detail| Supply::new(merged.clone(), detail, false)));
         for supply in supplies.iter().filter(|supply| !supply.is_removed_by(voted)) {
             let stated = supply.stated_beside(voted);
-            let passed_on = Supply::new(supply.entry.clone(), supply.detail.clone(), stated == Stated::WithDoubt);
-            self.0.push(Supply { has_ended: stated == Stated::Not, ..passed_on });
+            let passed_on =
+                Supply::new(supply.entry.clone(), supply.detail.clone(), stated == DetailPresence::WithDoubt);
+            self.0.push(Supply { has_ended: stated == DetailPresence::Not, ..passed_on });
         }
     }
 
@@ -103,8 +104,8 @@ impl MergerInputs {
             let stated = supply.detail.stated_in(voted);
             supply.has_ended = supply.is_ended_by(voted);
             supply.was_own_in_full |= supply.is_number_in_full_of(voted);
-            supply.was_own |= stated != Stated::Not;
-            supply.was_undoubted |= stated != Stated::WithDoubt;
+            supply.was_own |= stated != DetailPresence::Not;
+            supply.was_undoubted |= stated != DetailPresence::WithDoubt;
         }
     }
 

@@ -9,7 +9,7 @@ use crate::values::edtf::{DateRange, PartialDate};
 /// What the dates of a link say about a date that they do not rule out.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Held {
+pub enum LinkOnDate {
     /// It had begun, and had not ended.
     Yes,
     /// It had begun, and its end is unknown.
@@ -20,7 +20,7 @@ pub enum Held {
     Undated,
 }
 
-impl Held {
+impl LinkOnDate {
     /// A remark in English, French and Arabic.
     pub const fn words(self) -> [&'static str; 3] {
         match self {
@@ -33,7 +33,7 @@ impl Held {
 }
 
 /// The ties of one entry that held on a date, or may have. `ties` are sorted, as a network has them.
-pub fn ties_on(ties: &[Tie], date: DateRange) -> impl Iterator<Item = (&Tie, Held)> {
+pub fn ties_on(ties: &[Tie], date: DateRange) -> impl Iterator<Item = (&Tie, LinkOnDate)> {
     ties.chunk_by(Tie::is_same_link).flat_map(move |periods| {
         // A period without an end is over once a later end is stated.
         let has_ended = move |from: PartialDate| {
@@ -46,7 +46,7 @@ pub fn ties_on(ties: &[Tie], date: DateRange) -> impl Iterator<Item = (&Tie, Hel
 }
 
 /// As [`ties_on`] if there is a date, and otherwise all ties.
-pub fn ties_on_or_all(ties: &[Tie], date: Option<DateRange>) -> Vec<(&Tie, Option<Held>)> {
+pub fn ties_on_or_all(ties: &[Tie], date: Option<DateRange>) -> Vec<(&Tie, Option<LinkOnDate>)> {
     match date {
         Some(date) => ties_on(ties, date).map(|(tie, held)| (tie, Some(held))).collect(),
         None => ties.iter().map(|tie| (tie, None)).collect(),
@@ -54,16 +54,16 @@ pub fn ties_on_or_all(ties: &[Tie], date: Option<DateRange>) -> Vec<(&Tie, Optio
 }
 
 /// `None` if the link had ended, or had not begun. Its first and its last day belong to it.
-fn held(period: Period, date: DateRange) -> Option<Held> {
+fn held(period: Period, date: DateRange) -> Option<LinkOnDate> {
     let (first, last) = (earliest(date.from), latest(date.to.unwrap_or(date.from)));
     if period.from.is_some_and(|from| last < earliest(from)) || period.until.is_some_and(|it| latest(it) < first) {
         return None;
     }
     Some(match (period.from.map(|from| latest(from) <= first), period.until.map(|until| last <= earliest(until))) {
-        (None, None) => Held::Undated,
-        (Some(true), Some(true)) => Held::Yes,
-        (Some(true), None) => Held::EndUnknown,
-        _ => Held::Possibly,
+        (None, None) => LinkOnDate::Undated,
+        (Some(true), Some(true)) => LinkOnDate::Yes,
+        (Some(true), None) => LinkOnDate::EndUnknown,
+        _ => LinkOnDate::Possibly,
     })
 }
 
@@ -87,7 +87,7 @@ fn margin_months(date: PartialDate) -> i32 {
 
 #[cfg(test)]
 mod tests {
-    use super::Held::{EndUnknown, Possibly, Undated, Yes};
+    use super::LinkOnDate::{EndUnknown, Possibly, Undated, Yes};
     use super::*;
     use crate::list::entry_graph::{End, EndStatus, Relation};
 

@@ -4,7 +4,9 @@ use std::io::BufReader;
 use std::sync::LazyLock;
 
 use crate::list::export::repeated_ids::in_memory;
-use crate::list::export::{ExportedState, Known, ListExport, ReplayedList, StateUse, UnprovenExport, UnprovenState};
+use crate::list::export::{
+    ExportedState, KnownVoterRule, ListExport, ReplayedList, StateUse, UnprovenExport, UnprovenState,
+};
 use crate::list::{ListState, Motion, Refusal, SEGMENT_COMMANDS};
 use crate::members::member::MemberId;
 use crate::signatures::checkpoint::Checkpoint;
@@ -78,7 +80,7 @@ fn replay(export: &ListExport) -> Result<ReplayedList, UnprovenExport> {
     ListExport::replay_from(
         &mut BufReader::with_capacity(7, bytes.as_slice()),
         &AGED.history.federation.genesis,
-        &Known::FOUNDERS,
+        &KnownVoterRule::FOUNDERS,
         &in_memory,
     )
 }

@@ -1,6 +1,8 @@
 use super::*;
 use crate::list::export::repeated_ids::in_memory;
-use crate::list::export::{ExportedPublication, ExportedText, Known, ListExport, PublishedStatus, VerifiedList};
+use crate::list::export::{
+    ExportedPublication, ExportedText, KnownVoterRule, ListExport, PublishedStatus, VerifiedList,
+};
 use crate::list::{Ground, Motion};
 use crate::members::contact::Contact;
 use crate::members::member::MemberId;
@@ -72,7 +74,7 @@ fn an_annulled_entry_is_withheld_and_nothing_else_changes() {
     let voters: Vec<MemberId> = now.state.roster().voters().keys().copied().collect();
     let later = now
         .export(Depth::Public, &voters)
-        .prove_beyond(&now.federation.genesis, &crate::list::export::Known::FOUNDERS, after)
+        .prove_beyond(&now.federation.genesis, &crate::list::export::KnownVoterRule::FOUNDERS, after)
         .unwrap();
     assert_eq!(later.list.get(&mistaken).unwrap().status, PublishedStatus::Delisted(Ground::MistakenIdentity));
 }
@@ -174,7 +176,8 @@ fn an_invitation_has_the_commands_after_the_agreed_position() {
         // Nobody has cosigned the suspension, so a newcomer must compare it.
         assert!(matches!(ListExport::replay(&file.to_bytes(), genesis), Err(UnprovenExport::TooFewKnown(_))));
         let replayed =
-            ListExport::replay_from(&mut file.to_bytes().as_slice(), genesis, &Known::OWN_NODE, &in_memory).unwrap();
+            ListExport::replay_from(&mut file.to_bytes().as_slice(), genesis, &KnownVoterRule::OWN_NODE, &in_memory)
+                .unwrap();
         assert_eq!(
             (Snapshot::from(&replayed.state), replayed.agreed_commands),
             (now.snapshot(), agreed_commands as u64)

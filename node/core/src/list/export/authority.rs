@@ -6,7 +6,7 @@ use crate::list::export::entries::{PublicList, PublishedStatus};
 use crate::list::export::format::{ExportedPublication, ExportedText};
 use crate::list::export::public_roster::PublicRoster;
 use crate::list::{
-    Authority, Checked, Choice, Command, Consent, Decided, Motion, Publication, PublishedEvent, PublishedMember,
+    Authority, CheckedCommand, Choice, Command, Consent, Decided, Motion, Publication, PublishedEvent, PublishedMember,
     PublishedProcedure, Statement, check_accepted, public_part_digest,
 };
 use crate::members::member::MemberId;
@@ -50,7 +50,7 @@ impl Proof<'_> {
     }
 
     /// Parses a command and checks that the member signed it with a key that it has or had.
-    fn command(&self, envelope: &str, consent: &Consent) -> Result<Checked, String> {
+    fn command(&self, envelope: &str, consent: &Consent) -> Result<CheckedCommand, String> {
         let checked = check_accepted(self.federation, envelope.as_bytes()).map_err(|e| e.to_string())?;
         let (command, member) = (checked.command(), consent.member);
         if command.needs_rules().0 > self.list.rules_version() {

@@ -11,7 +11,7 @@ use crate::list::export::memory::Memory;
 ///
 /// Known are the voters at the newest of these positions that the file has, or else the founders.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Known {
+pub struct KnownVoterRule {
     /// What this reader has verified. A file must not contradict it, unless a compared digest does so, too.
     pub memory: Memory,
     /// What a person has compared with a second member. The file must have each.
@@ -24,7 +24,7 @@ pub struct Known {
     pub is_own_node: bool,
 }
 
-impl Known {
+impl KnownVoterRule {
     /// A reader that has only the genesis.
     pub const FOUNDERS: Self = Self::new(false);
     /// A member that asks its own node.

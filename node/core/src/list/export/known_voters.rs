@@ -8,7 +8,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::list::export::known::{Known, Older};
+use crate::list::export::known::{KnownVoterRule, Older};
 use crate::list::export::known_signers::{KnownAs, KnownSigners, SignedPart};
 use crate::list::export::list_digest::ListDigest;
 use crate::list::export::public_roster::PublicRoster;
@@ -23,7 +23,7 @@ use crate::values::canonical::Hex32;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct KnownVoters {
     /// Without the compared digests that the file was found to have, and without what these have overruled.
-    known: Known,
+    known: KnownVoterRule,
     /// The remembered positions and the starting point, as far as the file was not found to have them.
     unreached: BTreeSet<ListDigest>,
     /// The starting point, while the memory is newer.
@@ -73,7 +73,7 @@ impl VoterSet {
 }
 
 impl KnownVoters {
-    pub(super) fn new(mut known: Known, founders: &PublicRoster) -> Self {
+    pub(super) fn new(mut known: KnownVoterRule, founders: &PublicRoster) -> Self {
         let newest = known.memory.newest();
         let outdated_start =
             known.starting_point.take_if(|start| newest.is_some_and(|newest| newest.size >= start.size));
@@ -150,7 +150,7 @@ impl KnownVoters {
 
     /// Drops what a compared digest of the file contradicts. Whatever may continue it stays.
     fn overrule(&mut self, compared: ListDigest) {
-        let Known { memory, starting_point, .. } = &mut self.known;
+        let KnownVoterRule { memory, starting_point, .. } = &mut self.known;
         if let Some(start) = starting_point.take_if(|start| start.size <= compared.size) {
             self.unreached.remove(&start);
         }
@@ -259,7 +259,7 @@ impl KnownVoters {
 
     /// Why the file is not today's, once it is judged. `is_annulled` is about its entries.
     pub(super) fn older(&self, agreed: ListDigest, is_annulled: impl Fn(&EntryId) -> bool) -> Option<Older> {
-        let (Known { memory, starting_point, .. }, end) = (&self.known, self.later.unwrap_or(agreed));
+        let (KnownVoterRule { memory, starting_point, .. }, end) = (&self.known, self.later.unwrap_or(agreed));
         let verified = memory.newest().filter(|newest| newest.size > end.size);
         let verified = verified.map(|it| Older::Verified { position: it.size, is_part: memory.has(end) == Some(true) });
         let start = starting_point.filter(|it| it.size > end.size).map(|it| Older::StartingPoint { position: it.size });

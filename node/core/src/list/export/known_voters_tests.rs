@@ -10,7 +10,7 @@ use proptest::prelude::*;
 
 use crate::list::export::repeated_ids::in_memory;
 use crate::list::export::{
-    Known, KnownAs, KnownSigners, ListDigest, ListExport, Memory, ReplayedList, SignedPart, UnprovenExport,
+    KnownAs, KnownSigners, KnownVoterRule, ListDigest, ListExport, Memory, ReplayedList, SignedPart, UnprovenExport,
     VerifiedList,
 };
 use crate::list::{Choice, Motion, ReplacedKeys, Submission};
@@ -33,21 +33,21 @@ fn digest(history: &History) -> ListDigest {
     ListDigest { size: history.state.public_log().size(), root: history.state.public_log().root() }
 }
 
-fn verified_before(history: &History) -> Known {
+fn verified_before(history: &History) -> KnownVoterRule {
     positions([history])
 }
 
 /// A reader that remembers only positions, as version 0.4.0 did.
-fn positions<const N: usize>(histories: [&History; N]) -> Known {
+fn positions<const N: usize>(histories: [&History; N]) -> KnownVoterRule {
     let positions = histories.map(|history| (digest(history), [].into())).into();
-    Known { memory: Memory { positions, ..Memory::default() }, ..Known::FOUNDERS }
+    KnownVoterRule { memory: Memory { positions, ..Memory::default() }, ..KnownVoterRule::FOUNDERS }
 }
 
-fn verify(history: &History, export: &ListExport, known: &Known) -> Result<VerifiedList, UnprovenExport> {
+fn verify(history: &History, export: &ListExport, known: &KnownVoterRule) -> Result<VerifiedList, UnprovenExport> {
     ListExport::verify_from(&mut export.to_bytes().as_slice(), &history.federation.genesis, known, &in_memory)
 }
 
-fn join(history: &History, export: &ListExport, known: &Known) -> Result<ReplayedList, UnprovenExport> {
+fn join(history: &History, export: &ListExport, known: &KnownVoterRule) -> Result<ReplayedList, UnprovenExport> {
     ListExport::replay_from(&mut export.to_bytes().as_slice(), &history.federation.genesis, known, &in_memory)
 }
 
@@ -133,10 +133,10 @@ fn one_member_that_leaves_out_readmissions_proves_nothing() {
     for (rules_version, depth) in [1, 2, 3].into_iter().flat_map(|n| [(n, Depth::Public), (n, Depth::Members)]) {
         let (truth, forged, forger) = true_and_forged(rules_version);
         let export = forged.export(depth, &[forger]);
-        let signers = too_few(verify(&truth, &export, &Known::FOUNDERS));
+        let signers = too_few(verify(&truth, &export, &KnownVoterRule::FOUNDERS));
         assert_eq!((signers.cosigners.as_slice(), signers.needed, signers.left), ([forger].as_slice(), 2, 1));
         assert!(signers.to_string().starts_with("1 of the 5 founders cosigned the list, and 2 are needed. Too few"));
-        let list = verify(&truth, &truth.export(depth, &voters(&truth)), &Known::FOUNDERS).unwrap();
+        let list = verify(&truth, &truth.export(depth, &voters(&truth)), &KnownVoterRule::FOUNDERS).unwrap();
         assert_eq!(list.known_signers.cosigners.len(), 5);
     }
 }
@@ -155,7 +155,7 @@ fn keys_that_a_ballot_gave_do_not_count() {
         rotate(&mut forged, target, MemberKeys::of(60 + n).node, false);
         forgers.push(target);
     }
-    let signers = too_few(verify(&truth, &forged.export(Depth::Members, &forgers), &Known::FOUNDERS));
+    let signers = too_few(verify(&truth, &forged.export(Depth::Members, &forgers), &KnownVoterRule::FOUNDERS));
     assert_eq!(signers.cosigners, [forger]);
 }
 
@@ -166,7 +166,7 @@ fn keys_that_a_member_changed_itself_count() {
         rotate(&mut history, who, MemberKeys::of(50 + n).decision, true);
         rotate(&mut history, who, MemberKeys::of(60 + n).node, false);
     }
-    let list = verify(&history, &history.export(Depth::Public, &voters(&history)), &Known::FOUNDERS).unwrap();
+    let list = verify(&history, &history.export(Depth::Public, &voters(&history)), &KnownVoterRule::FOUNDERS).unwrap();
     assert_eq!(list.known_signers.cosigners, voters(&history));
 }
 
@@ -207,16 +207,20 @@ fn a_federation_that_grew_from_three_to_ten_is_proven_by_two_founders_or_by_a_kn
     newcomers.push(admit(&mut history, 9));
     for depth in [Depth::Public, Depth::Members] {
         let with_two = history.export(depth, &[&founders[..2], &newcomers[..5]].concat());
-        assert_eq!(verify(&history, &with_two, &Known::FOUNDERS).unwrap().known_signers.share(), "2 of the 3 founders");
+        assert_eq!(
+            verify(&history, &with_two, &KnownVoterRule::FOUNDERS).unwrap().known_signers.share(),
+            "2 of the 3 founders"
+        );
 
         let with_one = history.export(depth, &[&founders[..1], &newcomers].concat());
-        let refusal = too_few(verify(&history, &with_one, &Known::FOUNDERS)).to_string();
+        let refusal = too_few(verify(&history, &with_one, &KnownVoterRule::FOUNDERS)).to_string();
         assert!(refusal.ends_with("The nodes of the others may have been down"), "{refusal}");
-        let known_as = |known: &Known| verify(&history, &with_one, known).map(|list| list.known_signers.known_as);
+        let known_as =
+            |known: &KnownVoterRule| verify(&history, &with_one, known).map(|list| list.known_signers.known_as);
         assert_eq!(known_as(&verified_before(&earlier)), Ok(KnownAs::Verified(6)));
-        assert_eq!(known_as(&Known::compared([digest(&earlier)])), Ok(KnownAs::Compared(6)));
-        assert_eq!(known_as(&Known::compared([digest(&history)])), Ok(KnownAs::Compared(7)));
-        assert!(!verify(&history, &with_one, &Known::OWN_NODE).unwrap().known_signers.are_enough());
+        assert_eq!(known_as(&KnownVoterRule::compared([digest(&earlier)])), Ok(KnownAs::Compared(6)));
+        assert_eq!(known_as(&KnownVoterRule::compared([digest(&history)])), Ok(KnownAs::Compared(7)));
+        assert!(!verify(&history, &with_one, &KnownVoterRule::OWN_NODE).unwrap().known_signers.are_enough());
     }
 }
 
@@ -226,8 +230,8 @@ fn the_commands_need_known_cosigners_too() {
     let newcomers: Vec<MemberId> = (3..10).map(|n| admit(&mut history, n)).collect();
     let mut export = history.export(Depth::Members, &voters(&history));
     export.commands.as_mut().unwrap().checkpoint = history.command_note(&newcomers);
-    assert_eq!(too_few(verify(&history, &export, &Known::FOUNDERS)).part, SignedPart::Commands);
-    assert_eq!(too_few(join(&history, &export, &Known::FOUNDERS)).part, SignedPart::Commands);
+    assert_eq!(too_few(verify(&history, &export, &KnownVoterRule::FOUNDERS)).part, SignedPart::Commands);
+    assert_eq!(too_few(join(&history, &export, &KnownVoterRule::FOUNDERS)).part, SignedPart::Commands);
 }
 
 #[test]
@@ -237,7 +241,7 @@ fn a_list_must_have_what_was_compared_and_must_not_contradict_what_was_verified(
     let (mut second, mut other) = (first.clone(), first.clone());
     second.list(member("FR"));
     other.list(member("DE"));
-    let verdict = |history: &History, known: Known| {
+    let verdict = |history: &History, known: KnownVoterRule| {
         verify(history, &history.export(Depth::Public, &voters(history)), &known)
             .map(|list| list.known_signers.known_as)
     };
@@ -245,7 +249,7 @@ fn a_list_must_have_what_was_compared_and_must_not_contradict_what_was_verified(
     assert_eq!(verdict(&first, both()), Ok(KnownAs::Verified(1)), "an archived copy");
     assert_eq!(verdict(&other, both()), Err(UnprovenExport::OtherThanVerified(digest(&second))));
     for history in [&first, &other] {
-        let compared = Known::compared([digest(&second)]);
+        let compared = KnownVoterRule::compared([digest(&second)]);
         assert_eq!(verdict(history, compared), Err(UnprovenExport::OtherThanCompared(digest(&second))));
     }
 }
@@ -271,18 +275,21 @@ fn commands_that_nobody_cosigned_remove_no_voter_unless_they_were_compared() {
     let (truth, forged, _) = true_and_forged(3);
     let nothing_agreed = History::new(truth.federation.clone());
     assert_eq!(
-        too_few(join(&truth, &invitation(&forged, &nothing_agreed), &Known::FOUNDERS)).part,
+        too_few(join(&truth, &invitation(&forged, &nothing_agreed), &KnownVoterRule::FOUNDERS)).part,
         SignedPart::LaterBallot
     );
 
     let export = invitation(&truth, &nothing_agreed);
-    assert_eq!(too_few(join(&truth, &export, &Known::FOUNDERS)).part, SignedPart::LaterBallot);
-    let own = join(&truth, &export, &Known::OWN_NODE).unwrap();
-    assert!(join(&truth, &export, &Known::compared(own.digests())).is_ok());
+    assert_eq!(too_few(join(&truth, &export, &KnownVoterRule::FOUNDERS)).part, SignedPart::LaterBallot);
+    let own = join(&truth, &export, &KnownVoterRule::OWN_NODE).unwrap();
+    assert!(join(&truth, &export, &KnownVoterRule::compared(own.digests())).is_ok());
 
     let mut grown = truth.clone();
     admit(&mut grown, 5);
-    assert!(join(&truth, &invitation(&grown, &truth), &Known::FOUNDERS).is_ok(), "enough founders voted for it");
+    assert!(
+        join(&truth, &invitation(&grown, &truth), &KnownVoterRule::FOUNDERS).is_ok(),
+        "enough founders voted for it"
+    );
 }
 
 #[derive(Debug, Clone)]
@@ -329,7 +336,7 @@ proptest! {
             positions.push(truth.clone());
         }
         let known_at = known_steps.map_or(&positions[0], |index| index.get(&positions));
-        let (known, known_voters) = (known_steps.map_or(Known::FOUNDERS, |_| verified_before(known_at)), voters(known_at));
+        let (known, known_voters) = (known_steps.map_or(KnownVoterRule::FOUNDERS, |_| verified_before(known_at)), voters(known_at));
         let honest = &known_voters[known_voters.len() / 3..];
         let mut forgers: Vec<MemberId> = voters(&truth).into_iter().filter(|voter| !honest.contains(voter)).collect();
         // The honest ones but one were suspended once, which is all that a forger needs.

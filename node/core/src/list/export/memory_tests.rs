@@ -5,13 +5,13 @@ use crate::Timestamp;
 use crate::list::export::Older;
 
 /// Verifies a history that these members have cosigned, and remembers it.
-fn read(known: &mut Known, history: &History, cosigners: &[MemberId]) -> Result<VerifiedList, UnprovenExport> {
+fn read(known: &mut KnownVoterRule, history: &History, cosigners: &[MemberId]) -> Result<VerifiedList, UnprovenExport> {
     let list = verify(history, &history.export(Depth::Public, cosigners), known)?;
     known.memory.remember(&list);
     Ok(list)
 }
 
-fn read_whole(known: &mut Known, history: &History) -> Result<VerifiedList, UnprovenExport> {
+fn read_whole(known: &mut KnownVoterRule, history: &History) -> Result<VerifiedList, UnprovenExport> {
     read(known, history, &voters(history))
 }
 
@@ -35,7 +35,7 @@ fn grown() -> ([History; 3], impl Fn(u64) -> History) {
 #[test]
 fn an_older_file_must_be_a_part_of_the_verified_history() {
     let ([first, second, third], fork) = grown();
-    let mut known = Known::FOUNDERS;
+    let mut known = KnownVoterRule::FOUNDERS;
     assert_eq!([&first, &third].map(|it| read_whole(&mut known, it).unwrap().older), [None, None]);
     for older in [&first, &second] {
         assert_eq!(read_whole(&mut known, older).unwrap().older, Some(Older::Verified { position: 8, is_part: true }));
@@ -53,11 +53,11 @@ fn an_older_file_must_be_a_part_of_the_verified_history() {
 #[test]
 fn a_compared_digest_removes_only_what_it_contradicts() {
     let ([first, second, third], fork) = grown();
-    let mut known = Known::compared([digest(&first)]);
+    let mut known = KnownVoterRule::compared([digest(&first)]);
     read_whole(&mut known, &third).unwrap();
     assert!(read_whole(&mut known, &fork(9)).is_err() && read_whole(&mut known, &third).unwrap().overruled.is_empty());
 
-    let mut fooled = Known::FOUNDERS;
+    let mut fooled = KnownVoterRule::FOUNDERS;
     read_whole(&mut fooled, &fork(9)).unwrap();
     fooled.compared = [digest(&first)].into();
     assert!(read_whole(&mut fooled, &third).is_err());
@@ -74,17 +74,17 @@ fn a_compared_digest_removes_only_what_it_contradicts() {
 #[test]
 fn a_starting_point_gives_a_new_reader_its_voters_and_never_overrules_a_memory() {
     let ([first, second, third], fork) = grown();
-    let mut known = Known { starting_point: Some(digest(&second)), ..Known::FOUNDERS };
+    let mut known = KnownVoterRule { starting_point: Some(digest(&second)), ..KnownVoterRule::FOUNDERS };
     assert_eq!(read_whole(&mut known, &fork(9)).err(), Some(UnprovenExport::OtherThanStartingPoint(digest(&second))));
     assert_eq!(read_whole(&mut known, &fork(1)).unwrap().older, Some(Older::StartingPoint { position: 7 }));
     let without_founders =
         &voters(&third).into_iter().filter(|it| *it != voters(&first)[0] && *it != voters(&first)[1]);
     let cosigners = Vec::from_iter(without_founders.clone());
-    let mut with_memory = Known { starting_point: known.starting_point, ..positions([&first]) };
+    let mut with_memory = KnownVoterRule { starting_point: known.starting_point, ..positions([&first]) };
     assert_eq!(too_few(read(&mut with_memory, &third, &cosigners)).known_as, KnownAs::Verified(1));
     assert_eq!(read(&mut known, &third, &cosigners).unwrap().known_signers.known_as, KnownAs::StartingPoint(7));
 
-    let mut fooled = Known::FOUNDERS;
+    let mut fooled = KnownVoterRule::FOUNDERS;
     read_whole(&mut fooled, &fork(9)).unwrap();
     let early = with_listings(&first, 1, 1);
     (fooled.starting_point, fooled.compared) = (known.starting_point, [digest(&early)].into());
@@ -113,15 +113,15 @@ fn a_later_starting_point_adds_its_voters_to_those_that_were_verified_or_compare
     let founders = voters(&first);
     let forged = left_to(&second, &founders[..2]);
     let newcomers = Vec::from_iter(voters(&third).into_iter().filter(|it| !founders[..2].contains(it)));
-    for earlier in [positions([&first]), Known::compared([digest(&first)])] {
+    for earlier in [positions([&first]), KnownVoterRule::compared([digest(&first)])] {
         assert!(read_whole(&mut earlier.clone(), &forged).is_ok(), "two founders are enough without it");
-        let mut known = Known { starting_point: Some(digest(&second)), ..earlier };
+        let mut known = KnownVoterRule { starting_point: Some(digest(&second)), ..earlier };
         let refusal = too_few(read_whole(&mut known, &forged)).to_string();
         assert!(refusal.starts_with("2 of the 8 voters at the starting point 7 cosigned the list, and 3"), "{refusal}");
 
         let refusal = too_few(read(&mut known, &third, &newcomers)).to_string();
         assert!(refusal.starts_with("1 of the 3 voters") && refusal.ends_with("with --compared"), "{refusal}");
-        let mut confirmed = Known { compared: [digest(&second)].into(), ..known.clone() };
+        let mut confirmed = KnownVoterRule { compared: [digest(&second)].into(), ..known.clone() };
         assert_eq!(read(&mut confirmed, &third, &newcomers).unwrap().known_signers.known_as, KnownAs::Compared(7));
 
         let mut list = read_whole(&mut known, &third).unwrap();
@@ -137,7 +137,7 @@ fn a_starting_point_that_comes_after_a_forgery_is_reported() {
     let ([first, second, third], fork) = grown();
     let forged = left_to(&second, &voters(&first)[..2]);
     for (history, is_unmet) in [(&forged, true), (&fork(9), true), (&third, false)] {
-        let mut known = Known::FOUNDERS;
+        let mut known = KnownVoterRule::FOUNDERS;
         read_whole(&mut known, history).unwrap();
         known.starting_point = Some(digest(&second));
         assert_eq!(read_whole(&mut known, history).unwrap().unmet_start(), is_unmet.then(|| digest(&second)));
@@ -147,7 +147,7 @@ fn a_starting_point_that_comes_after_a_forgery_is_reported() {
 #[test]
 fn a_withholding_is_known_until_a_later_list_without_it_is_compared() {
     let ([first, _, third], _) = grown();
-    let mut known = Known::FOUNDERS;
+    let mut known = KnownVoterRule::FOUNDERS;
     let entry = read_whole(&mut known, &first).unwrap().list.entries().next().unwrap().id.clone();
     known.memory.withheld.insert(entry.clone());
     known.compared = [digest(&first)].into();
@@ -159,7 +159,7 @@ fn a_withholding_is_known_until_a_later_list_without_it_is_compared() {
 #[test]
 fn a_list_is_as_fresh_as_the_needed_number_of_known_voters_say() {
     let ([first, ..], _) = grown();
-    let mut list = read_whole(&mut Known::FOUNDERS.clone(), &first).unwrap();
+    let mut list = read_whole(&mut KnownVoterRule::FOUNDERS.clone(), &first).unwrap();
     let now = Timestamp::from_micros(10_000_000_000).unwrap();
     for (times, expected) in [
         ([100, 9_000, 200], Some(200)),
@@ -207,7 +207,7 @@ proptest! {
         let first_safe = truth.len();
         truth.extend((0..=after).map(|count| with_listings(&grown, count, 50)));
 
-        let mut known = Known::FOUNDERS;
+        let mut known = KnownVoterRule::FOUNDERS;
         match first_reading {
             FirstReading::True => {}
             FirstReading::Fooled => {

@@ -7,7 +7,7 @@ use crate::list::export::authority::Proof;
 use crate::list::export::cosignatures::{agreed, check_majority, check_root, read_note};
 use crate::list::export::entries::PublicList;
 use crate::list::export::format::{ExportedPublication, ListExport};
-use crate::list::export::known::Known;
+use crate::list::export::known::KnownVoterRule;
 use crate::list::export::known_signers::SignedPart;
 use crate::list::export::known_voters::KnownVoters;
 use crate::list::export::list_digest::ListDigest;
@@ -39,7 +39,7 @@ pub(super) struct Publications {
 }
 
 /// A part of an export, and the voters of the agreed position that cosigned it.
-pub(super) type Cosigned = (SignedPart, Vec<MemberId>);
+pub(super) type CosignedPart = (SignedPart, Vec<MemberId>);
 
 /// The voters at a position of the public log.
 #[derive(Clone, PartialEq, Eq)]
@@ -50,7 +50,7 @@ pub(super) struct ProvenVoters {
 }
 
 impl Publications {
-    pub(super) fn new(genesis: &Arc<Genesis>, known: &Known, checked: u64) -> Self {
+    pub(super) fn new(genesis: &Arc<Genesis>, known: &KnownVoterRule, checked: u64) -> Self {
         let roster = PublicRoster::new(genesis);
         let known = KnownVoters::new(known.clone(), &roster);
         Self { checked, ..Self::at(genesis, PublicList::new(genesis), roster, Frontier::default(), known) }
@@ -118,7 +118,7 @@ impl Publications {
 
     /// Checks the publications against the checkpoint and the annulments of their export. Also returns who cosigned each of these, which
     /// the caller must still judge by the known voters.
-    pub(super) fn finish(self, export: &ListExport) -> Result<(VerifiedList, Vec<Cosigned>), UnprovenExport> {
+    pub(super) fn finish(self, export: &ListExport) -> Result<(VerifiedList, Vec<CosignedPart>), UnprovenExport> {
         let Self { genesis, mut list, roster, log, leaves, known, problem, .. } = self;
         let note = read_note(&export.checkpoint, &genesis.public_log_origin())?;
         check_root("public", (log.size(), log.root()), &note)?;

@@ -9,7 +9,7 @@ use crate::list::export::known_signers::{KnownSigners, SignedPart};
 use crate::list::export::known_voters::KnownVoters;
 use crate::list::export::list_digest::ListDigest;
 use crate::list::export::pieces::Piece;
-use crate::list::export::publications::{Cosigned, Publications};
+use crate::list::export::publications::{CosignedPart, Publications};
 use crate::list::export::repeated_ids::NewTemporaryFile;
 use crate::list::export::replay::Replay;
 use crate::list::export::unproven::UnprovenExport;
@@ -111,7 +111,7 @@ struct Agreed {
     /// Of the public log.
     digest: ListDigest,
     voters: Vec<MemberId>,
-    cosigned: Vec<Cosigned>,
+    cosigned: Vec<CosignedPart>,
 }
 
 impl Agreed {

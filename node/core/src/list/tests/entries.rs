@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use super::{au, ca, de, four, fr};
 use crate::list::{
-    Accepted, BallotId, BallotState, Choice, Entry, EntryId, EntryStatus, Event, Ground, Motion, Procedure, Refusal,
-    Rejection,
+    AcceptedCommand, BallotId, BallotState, Choice, Entry, EntryId, EntryStatus, Event, Ground, Motion, Procedure,
+    Refusal, Rejection,
 };
 use crate::members::member::MemberId;
 use crate::testing::{History, Say, measure, proposal_id};
@@ -28,7 +28,7 @@ fn amend(entry: &EntryId, by: MemberId, serial: u64) -> Motion {
     Motion::Amend { entry: entry.clone(), proposal: proposal_id(by, serial) }
 }
 
-fn erased(accepted: &Accepted) -> Vec<Hex32> {
+fn erased(accepted: &AcceptedCommand) -> Vec<Hex32> {
     let digests = accepted.events.iter().filter_map(|event| match event {
         Event::TextErased(digest) => Some(*digest),
         _ => None,

@@ -10,10 +10,10 @@ use super::attempts::{
 };
 use super::stored_state::check_restored;
 use super::world::{End, World};
-use crate::list::export::{Known, ListExport, UnprovenExport, in_memory};
+use crate::list::export::{KnownVoterRule, ListExport, UnprovenExport, in_memory};
 use crate::list::{
-    Accepted, Authority, BallotState, Choice, EntryStatus, Event, Ground, ListState, Publication, PublishedEvent,
-    PublishedProcedure, Refusal, Rejection,
+    AcceptedCommand, Authority, BallotState, Choice, EntryStatus, Event, Ground, ListState, Publication,
+    PublishedEvent, PublishedProcedure, Refusal, Rejection,
 };
 use crate::members::genesis::Genesis;
 use crate::members::member::MemberId;
@@ -36,7 +36,7 @@ fn end(state: &BallotState) -> Option<End> {
     }
 }
 
-fn texts_erased(done: &Accepted) -> impl Iterator<Item = Hex32> {
+fn texts_erased(done: &AcceptedCommand) -> impl Iterator<Item = Hex32> {
     done.events.iter().filter_map(|event| if let Event::TextErased(digest) = event { Some(*digest) } else { None })
 }
 
@@ -154,7 +154,7 @@ fn check_exports(world: &World, history: &History) -> Result<(), TestCaseError> 
         let export = history.export(depth, &cosigners);
         // Too few founders may be left for a reader that knows only them.
         let (bytes, genesis) = (export.to_bytes(), &history.federation.genesis);
-        match ListExport::verify_from(&mut bytes.as_slice(), genesis, &Known::OWN_NODE, &in_memory) {
+        match ListExport::verify_from(&mut bytes.as_slice(), genesis, &KnownVoterRule::OWN_NODE, &in_memory) {
             Ok(verified) => {
                 prop_assert!(agreed);
                 prop_assert_eq!(verified.list.entries().len(), world.entries.len());

@@ -23,7 +23,7 @@ impl Listener {
 
 /// How an RPC is recorded in the access log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-pub enum Recording {
+pub enum RecordingRule {
     /// A leaf for each call, durable before anything is answered.
     EachCall,
     /// Counted, with a leaf at fixed intervals: consensus and cosigning, which carry nothing secret.
@@ -58,7 +58,7 @@ pub struct Rpc {
     /// Whether it neither changes anything nor signs a file for outsiders, so that names which only read may call it.
     pub only_reads: bool,
     /// How it is recorded.
-    pub recording: Recording,
+    pub recording: RecordingRule,
     /// Whether it reads the replicated list. It then waits for the read barrier, unless the caller accepts stale data.
     pub reads_list: bool,
     /// Whether it reads or changes the list, so that a recipient's node, which holds none, refuses it.
@@ -100,7 +100,7 @@ impl Rpc {
             roles,
             admits: Admits::NobodyElse,
             only_reads: true,
-            recording: Recording::EachCall,
+            recording: RecordingRule::EachCall,
             reads_list: false,
             needs_list: false,
             allowed_while_needed: false,
@@ -139,11 +139,11 @@ impl Rpc {
     }
 
     pub(super) const fn counted(self) -> Self {
-        Self { recording: Recording::ByConnection, ..self }
+        Self { recording: RecordingRule::ByConnection, ..self }
     }
 
     pub(super) const fn routine(self) -> Self {
-        Self { recording: Recording::Routine, ..self }
+        Self { recording: RecordingRule::Routine, ..self }
     }
 
     pub(super) const fn while_needed(self) -> Self {

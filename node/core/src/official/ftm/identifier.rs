@@ -58,7 +58,7 @@ const ONLY_READ: &[&str] = &[
 ];
 
 /// What the values of a property become.
-pub(super) struct Reading {
+pub(super) struct PropertyMeaning {
     pub(super) property: &'static str,
     pub(super) kind: &'static str,
     pub(super) scheme: Option<&'static str>,
@@ -80,13 +80,13 @@ pub(super) fn property_of(identifier: &Identifier, subject: SubjectKind) -> Opti
 }
 
 /// `None` if the property has no identifiers. One that the subject's schema lacks is read all the same.
-pub(super) fn reading_of(property: &str, subject: SubjectKind) -> Option<Reading> {
+pub(super) fn reading_of(property: &str, subject: SubjectKind) -> Option<PropertyMeaning> {
     let rows = || PROPERTIES.iter().filter(|(_, known, _)| *known == property);
     if let Some((kind, property, _)) = rows().find(|(.., of)| of.contains(&subject)).or_else(|| rows().next()) {
-        return Some(Reading { property, kind, scheme: None });
+        return Some(PropertyMeaning { property, kind, scheme: None });
     }
     let property = ONLY_READ.iter().find(|known| **known == property)?;
-    Some(Reading { property, kind: "other_id", scheme: Some(property) })
+    Some(PropertyMeaning { property, kind: "other_id", scheme: Some(property) })
 }
 
 /// Whether a property contains the number of a passport, a registration or the like.

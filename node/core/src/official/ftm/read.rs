@@ -13,7 +13,7 @@ use crate::values::edtf::{DateRange, PartialDate};
 
 /// What a subject's entity and the entities around it say.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Described {
+pub struct EntityDescription {
     /// Its programmes include those of its sanctions.
     pub subject: Subject,
     /// The sanctions that authorities imposed on it.
@@ -64,13 +64,13 @@ pub enum NotASubject {
 ///
 /// # Errors
 /// The entity is not a subject, or has no name.
-pub fn read(entity: &Entity, around: &[&Entity]) -> Result<Described, NotASubject> {
+pub fn read(entity: &Entity, around: &[&Entity]) -> Result<EntityDescription, NotASubject> {
     let kind = kind_of(&entity.schema).ok_or_else(|| NotASubject::Schema(entity.schema.to_string()))?;
     let subject = Subject::new(kind);
     let mut reader = Reader {
         main: entity,
         around,
-        found: Described { subject, sanctions: Vec::new(), incidents: Vec::new(), unread: Vec::new() },
+        found: EntityDescription { subject, sanctions: Vec::new(), incidents: Vec::new(), unread: Vec::new() },
     };
     let mut fields = Fields { entity, read: vec!["topics"] };
     reader.names(&mut fields)?;
@@ -124,7 +124,7 @@ impl<'a> Fields<'a> {
 struct Reader<'a> {
     main: &'a Entity,
     around: &'a [&'a Entity],
-    found: Described,
+    found: EntityDescription,
 }
 
 impl Reader<'_> {

@@ -13,7 +13,7 @@ use crate::official::gaps::generated::texts_in;
 use crate::official::gaps::history::History;
 use crate::official::gaps::listed_measure::is_under;
 use crate::official::gaps::normal::{letters, words};
-use crate::official::gaps::removed::Removed;
+use crate::official::gaps::removed::RemovedDetails;
 use crate::values::timestamp::Timestamp;
 
 /// How much of one fact is quoted, and how many facts of one field.
@@ -21,9 +21,9 @@ const FACT_MAX_CHARS: usize = 200;
 const FACTS_MAX: usize = 5;
 
 /// What a record is compared with.
-pub(super) struct Agreed<'a> {
+pub(super) struct ComparisonBase<'a> {
     pub(super) facts: &'a Facts,
-    pub(super) removed: &'a Removed,
+    pub(super) removed: &'a RemovedDetails,
     /// What the other live records of the subject say.
     pub(super) elsewhere: &'a [Facts],
     /// The sentences that the entry quotes as this record's words.
@@ -43,15 +43,15 @@ pub(super) struct Changes(BTreeMap<Field, Change>);
 
 #[derive(Debug, Default)]
 struct Change {
-    old: Vec<Quoted>,
-    new: Vec<Quoted>,
+    old: Vec<QuotedFact>,
+    new: Vec<QuotedFact>,
     /// When the newest part of it was imported.
     imported: Option<Timestamp>,
 }
 
 /// A fact in the record's words.
 #[derive(Debug)]
-struct Quoted {
+struct QuotedFact {
     text: String,
     /// Whether it is only a part of a post, a remark or a reason. The rest may deny it.
     is_excerpt: bool,
@@ -65,7 +65,7 @@ struct Text<'a> {
 }
 
 impl Changes {
-    pub(super) fn of(history: &History, agreed: &Agreed<'_>, network: &EntryGraph) -> Self {
+    pub(super) fn of(history: &History, agreed: &ComparisonBase<'_>, network: &EntryGraph) -> Self {
         let mut changes = Self::default();
         let texts = Vec::from_iter(history.texts().map(|text| {
             let mut numbered = text.designation.clone();
@@ -144,7 +144,7 @@ impl Changes {
     }
 }
 
-impl Agreed<'_> {
+impl ComparisonBase<'_> {
     /// Whether the record has lost a fact, and nothing reflects that yet. `was_tabled` if it had it at the tabling.
     fn misses_removal(&self, fact: &Fact, was_tabled: bool, (earlier, now): (&Text<'_>, &Text<'_>)) -> bool {
         let is_under_any = |measure: &&Measure| codes(earlier).chain(codes(now)).any(|code| is_under(measure, code));
@@ -261,29 +261,29 @@ fn codes<'a>(text: &'a Text<'_>) -> impl Iterator<Item = &'a str> {
     text.designation.subject.programmes.iter().map(|programme| programme.code.as_str())
 }
 
-fn push_once(quoted: &mut Vec<Quoted>, fact: &Fact, of: &Text<'_>) {
+fn push_once(quoted: &mut Vec<QuotedFact>, fact: &Fact, of: &Text<'_>) {
     if quoted.iter().all(|it| it.text != fact.text) {
         let is_whole = |text: &str| letters(text) == letters(&fact.text);
         let is_excerpt = fact.field.is_prose() && !texts_in(of.designation, fact.field).any(is_whole);
-        quoted.push(Quoted { text: fact.text.clone(), is_excerpt });
+        quoted.push(QuotedFact { text: fact.text.clone(), is_excerpt });
     }
 }
 
 /// Citations without the parts that the others have, too. So a renamed schedule reads the same for each of its items.
-fn own_parts(citations: &[Quoted], others: &[Quoted]) -> Vec<Quoted> {
+fn own_parts(citations: &[QuotedFact], others: &[QuotedFact]) -> Vec<QuotedFact> {
     let is_shared = |part: &&str| others.iter().flat_map(|other| other.text.split(", ")).any(|other| other == *part);
-    let own = |citation: &Quoted| {
+    let own = |citation: &QuotedFact| {
         let parts: Vec<&str> = citation.text.split(", ").filter(|part| !is_shared(part)).collect();
         let text = if parts.is_empty() { citation.text.clone() } else { parts.join(", ") };
-        Quoted { text, is_excerpt: false }
+        QuotedFact { text, is_excerpt: false }
     };
     citations.iter().map(own).collect()
 }
 
 /// The last ones are the newest.
-fn quoted(texts: &[Quoted]) -> String {
+fn quoted(texts: &[QuotedFact]) -> String {
     let left_out = texts.len().saturating_sub(FACTS_MAX);
-    let shown = texts.iter().skip(left_out).map(|Quoted { text, is_excerpt }| {
+    let shown = texts.iter().skip(left_out).map(|QuotedFact { text, is_excerpt }| {
         let more = if text.chars().nth(FACT_MAX_CHARS).is_some() { "…" } else { "" };
         let caveat = if *is_excerpt { " (excerpt)" } else { "" };
         format!("“{}{more}”{caveat}", String::from_iter(text.chars().take(FACT_MAX_CHARS)))

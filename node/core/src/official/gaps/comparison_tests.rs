@@ -111,7 +111,7 @@ pub(super) struct Scene {
     pub(super) tabled: usize,
     /// The text that listed the entry. `None` if that is the present one.
     pub(super) first_text: Option<PublicPart>,
-    pub(super) removed: Removed,
+    pub(super) removed: RemovedDetails,
     pub(super) unread: BTreeSet<Slug>,
     pub(super) with_foreign_notes: BTreeSet<Slug>,
 }

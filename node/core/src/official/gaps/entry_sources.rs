@@ -9,7 +9,7 @@ use crate::members::member::MemberId;
 use crate::official::gaps::gap::Gap;
 use crate::official::gaps::history::{History, RecordText};
 use crate::official::gaps::pairing::Pairing;
-use crate::official::gaps::removed::Removed;
+use crate::official::gaps::removed::RemovedDetails;
 use crate::records::proposal::PublicPart;
 use crate::subjects::subject::{Slug, SourceRecord, Subject};
 use crate::values::edtf::PartialDate;
@@ -36,7 +36,7 @@ pub struct EntrySources<'a> {
     /// The results of [`Survey::measures_of`](crate::official::gaps::Survey::measures_of) that are about this entry, of any
     /// member.
     pub bases: &'a [&'a Gap],
-    pub removed: &'a Removed,
+    pub removed: &'a RemovedDetails,
     /// As in [`Survey`](crate::official::gaps::Survey).
     pub whose: &'a BTreeMap<Slug, MemberId>,
     /// As in [`Survey`](crate::official::gaps::Survey).

@@ -12,7 +12,7 @@ use crate::official::gaps::revision::Edit;
 
 /// A quotation of a record in an entry's statement of case or notes.
 #[derive(Debug)]
-pub(super) struct Generated<'a> {
+pub(super) struct GeneratedQuotation<'a> {
     paragraph: &'a str,
     pub(super) field: Field,
     /// The record's words, without the mark of a shortened text.
@@ -22,7 +22,7 @@ pub(super) struct Generated<'a> {
     pub(super) is_shared: bool,
 }
 
-impl Generated<'_> {
+impl GeneratedQuotation<'_> {
     /// The edit that removes it.
     pub(super) fn removal(&self) -> Edit {
         let paragraph = self.paragraph.to_owned();
@@ -31,7 +31,7 @@ impl Generated<'_> {
 }
 
 /// The quotations of any text of a record that this node has seen.
-pub(super) fn quotations_of<'a>(sources: &EntrySources<'a>, history: &History) -> Vec<Generated<'a>> {
+pub(super) fn quotations_of<'a>(sources: &EntrySources<'a>, history: &History) -> Vec<GeneratedQuotation<'a>> {
     let statement = sources.part.statement_of_case.as_str();
     let starts = statement.match_indices("\n\n").map(|(at, separator)| at + separator.len());
     let of_statement = std::iter::once(0).chain(starts).filter_map(|at| statement.get(at..));
@@ -49,7 +49,7 @@ fn quotation_at<'a>(
     is_note: bool,
     sources: &EntrySources<'_>,
     history: &History,
-) -> Option<Generated<'a>> {
+) -> Option<GeneratedQuotation<'a>> {
     let end = rest.find("”\n\n").map_or(rest.len(), |at| at + "”".len());
     let paragraph = rest.get(..end)?;
     let (header, quoted) = paragraph.strip_suffix('”')?.split_once(": “")?;
@@ -68,7 +68,7 @@ fn quotation_at<'a>(
         return None;
     }
     let is_shared = own.iter().all(|citation| citation != cited);
-    Some(Generated { paragraph, field, text: beginning.unwrap_or(quoted), is_note, is_shared })
+    Some(GeneratedQuotation { paragraph, field, text: beginning.unwrap_or(quoted), is_note, is_shared })
 }
 
 /// Whether a text names records of the entry, and says nothing else.

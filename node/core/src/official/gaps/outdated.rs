@@ -6,21 +6,21 @@ use std::collections::BTreeSet;
 
 use crate::official::gaps::entry_sources::EntrySources;
 use crate::official::gaps::fact::{Fact, Facts, Field};
-use crate::official::gaps::generated::{Generated, quotations_of, texts_in};
+use crate::official::gaps::generated::{GeneratedQuotation, quotations_of, texts_in};
 use crate::official::gaps::history::History;
 use crate::official::gaps::quoting::{notes_with, quotation_in_statement};
 use crate::official::gaps::revision::{Edit, Revision, has_post};
 
 /// What an entry still has from the earlier texts of a live record.
 #[derive(Debug, Default)]
-pub(super) struct Outdated {
+pub(super) struct OutdatedDetails {
     pub(super) revision: Revision,
     /// Why some of it cannot be dropped, in words. Each part begins with a semicolon.
     pub(super) obstacles: String,
 }
 
 /// Decides whether a text may be dropped, and remembers why not.
-struct Guard<'a> {
+struct DropGuard<'a> {
     /// What the record says now.
     own: Facts,
     /// The last text of each other record of the subject.
@@ -29,9 +29,9 @@ struct Guard<'a> {
     obstacles: BTreeSet<String>,
 }
 
-impl Outdated {
+impl OutdatedDetails {
     pub(super) fn of(sources: &EntrySources<'_>, history: &History) -> Self {
-        let mut guard = Guard::of(sources, history);
+        let mut guard = DropGuard::of(sources, history);
         let mut revision = Revision::default();
         for post in &sources.part.subject.positions {
             let was_listed = history.earlier.iter().any(|text| has_post(&text.designation.subject.positions, post));
@@ -51,7 +51,7 @@ impl Outdated {
     }
 }
 
-impl<'a> Guard<'a> {
+impl<'a> DropGuard<'a> {
     fn of(sources: &EntrySources<'a>, history: &History) -> Self {
         let others = sources.histories.iter().filter(|other| other.record() != history.record());
         Self {
@@ -82,7 +82,7 @@ impl<'a> Guard<'a> {
 }
 
 /// The edits that keep what is still true of a dropped quotation, and quote what the record has in its place.
-fn replacements(sources: &EntrySources<'_>, history: &History, old: &Generated<'_>) -> Vec<Edit> {
+fn replacements(sources: &EntrySources<'_>, history: &History, old: &GeneratedQuotation<'_>) -> Vec<Edit> {
     let now = &history.last.designation;
     let kept: Vec<Fact> = Fact::of_prose(old.field, old.text).collect();
     let is_kept = |fact: &Fact| kept.iter().any(|it| it.is(fact));

@@ -6,7 +6,7 @@ use crate::official::gaps::missing_detail::MissingDetail;
 use crate::official::gaps::normal::letters;
 use crate::official::gaps::passage::{QUOTE_MAX_CHARS, RECOGNISED_BY, SHORTENED, quotation_of};
 use crate::official::gaps::revision::Quotation;
-use crate::official::gaps::union::Found;
+use crate::official::gaps::union::UnionDetail;
 use crate::records::proposal::Proposal;
 use crate::subjects::subject::SourceRecord;
 
@@ -67,13 +67,13 @@ impl Quote {
         quotation_of(&self.record, Field::Reasons, &self.text)
     }
 
-    pub(super) fn into_found(self) -> Found {
+    pub(super) fn into_found(self) -> UnionDetail {
         let text = format!(
             "{}{}",
             self.text.chars().take(80).collect::<String>(),
             if self.text.chars().count() > 80 { " …" } else { "" }
         );
         let facts = Fact::of_prose(Field::Reasons, &self.text).collect();
-        Found { detail: MissingDetail::Reasons { text }, key: self.beginning, facts, records: vec![self.record] }
+        UnionDetail { detail: MissingDetail::Reasons { text }, key: self.beginning, facts, records: vec![self.record] }
     }
 }

@@ -3,14 +3,14 @@
 use std::collections::BTreeSet;
 
 use crate::list::Measure;
-use crate::official::gaps::changed::{Agreed, Changes};
+use crate::official::gaps::changed::{Changes, ComparisonBase};
 use crate::official::gaps::entry_sources::EntrySources;
 use crate::official::gaps::fact::{Fact, Facts};
 use crate::official::gaps::gap::{Gap, GapId, GapKind, Remedy};
 use crate::official::gaps::generated::quotations_of;
 use crate::official::gaps::history::History;
 use crate::official::gaps::measure_gaps::differing_measures;
-use crate::official::gaps::outdated::Outdated;
+use crate::official::gaps::outdated::OutdatedDetails;
 use crate::subjects::subject::SourceRecord;
 
 pub(super) fn changed_records(sources: &EntrySources<'_>) -> Vec<Gap> {
@@ -43,7 +43,7 @@ fn changes_of(sources: &EntrySources<'_>, history: &History, facts: &Facts) -> O
     let elsewhere: Vec<Facts> = others.filter_map(History::live).map(Facts::of_record).collect();
     let quotations = quotations_of(sources, history);
     let attributed: Vec<Fact> = quotations.iter().flat_map(|it| Fact::of_prose(it.field, it.text)).collect();
-    let agreed = Agreed {
+    let agreed = ComparisonBase {
         facts,
         removed: sources.removed,
         elsewhere: &elsewhere,
@@ -57,8 +57,8 @@ fn changes_of(sources: &EntrySources<'_>, history: &History, facts: &Facts) -> O
     let caused = changes.imported()?;
     let words = changes.in_words();
     let can_be_amended = history.is_live && sources.entry.is_listed();
-    let Outdated { revision, obstacles } =
-        if can_be_amended { Outdated::of(sources, history) } else { Outdated::default() };
+    let OutdatedDetails { revision, obstacles } =
+        if can_be_amended { OutdatedDetails::of(sources, history) } else { OutdatedDetails::default() };
     let gap = changed(sources, history.record(), &format!("{words}{obstacles}"));
     let remedy = match (revision.concerns_grounds(), revision.has_routine()) {
         (true, _) => Some(Remedy::ReadFirst),

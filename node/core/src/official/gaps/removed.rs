@@ -26,7 +26,7 @@ pub struct RemovedDigests {
 
 /// What all amendments of one entry have removed.
 #[derive(Debug, Clone, Default)]
-pub struct Removed {
+pub struct RemovedDetails {
     pub from_texts: Vec<RemovedDigests>,
     /// Whether a text was erased that this node has never compared. Then anything may have been removed.
     pub is_incomplete: bool,
@@ -56,7 +56,7 @@ fn digest(key: Hex32, identity: &str) -> Hex32 {
     Hex32(crate::sha256(&[key.0.as_slice(), identity.as_bytes()].concat()))
 }
 
-impl Removed {
+impl RemovedDetails {
     pub(super) fn has(&self, fact: &Fact) -> bool {
         let is_removed =
             |identity: String| self.from_texts.iter().any(|it| it.digests.contains(&digest(it.key, &identity)));

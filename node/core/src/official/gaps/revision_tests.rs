@@ -365,7 +365,7 @@ fn a_programme_is_that_of_its_authority_and_a_stored_digest_of_its_code_still_co
     let bare = Desk::listing(&[record("us:7", &[], &[], &[])]).text().clone();
     let network = EntryGraph::default();
     let key = Hex32([7; 32]);
-    let removed = |digests| Removed { from_texts: vec![digests], is_incomplete: false };
+    let removed = |digests| RemovedDetails { from_texts: vec![digests], is_incomplete: false };
     let fresh = removed(RemovedDigests::of(&under("US-OFAC"), &bare, &network, key));
     assert_eq!(fresh.restored_by(&under("US-OFAC"), &bare, &network), ["Syria"]);
     assert_eq!(fresh.restored_by(&under("GB-OFSI"), &bare, &network), [""; 0]);

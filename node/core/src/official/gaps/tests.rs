@@ -81,7 +81,14 @@ impl World {
         let mut gaps = survey.gaps();
         for (entry, part) in &self.entries {
             let designations = self.of(&groups, &SourceRecord::of_entry(&entry.id));
-            gaps.extend(missing_details(&entry.id, part, &unchanged(&designations), &whose, &Removed::default(), &[]));
+            gaps.extend(missing_details(
+                &entry.id,
+                part,
+                &unchanged(&designations),
+                &whose,
+                &RemovedDetails::default(),
+                &[],
+            ));
         }
         Report::new(gaps, dismissed)
     }
@@ -449,7 +456,7 @@ proptest! {
         let known = &designations[..split.min(designations.len())];
         let part = completed(draft(known, Marking::originator_only(Tier::Official)).unwrap());
         let entry: EntryId = "CW-2026-0001".parse().unwrap();
-        let missing = |part| missing_details(&entry, part, &unchanged(&designations), &whose(), &Removed::default(), &[]);
+        let missing = |part| missing_details(&entry, part, &unchanged(&designations), &whose(), &RemovedDetails::default(), &[]);
         let mut amended = amend(&entry, &part, &designations, &BTreeSet::new());
         revise(&mut amended, missing(&part).iter().map(|gap| &gap.revision));
         let amended = PublicPart::from_json(&canonical::to_vec(&amended)).unwrap();

@@ -12,7 +12,7 @@ use crate::values::canonical;
 
 /// A detail that records have and the subject's text lacks.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Found {
+pub(super) struct UnionDetail {
     pub(super) detail: MissingDetail,
     /// The text for comparisons.
     pub(super) key: String,
@@ -32,8 +32,8 @@ const SUBJECT_MAX_BYTES: usize = 160 * 1024;
 pub(super) fn unite(
     subject: &mut Subject,
     designations: &[Designation],
-    is_wanted: &dyn Fn(&Found) -> bool,
-) -> Vec<Found> {
+    is_wanted: &dyn Fn(&UnionDetail) -> bool,
+) -> Vec<UnionDetail> {
     let mut records: Vec<&Designation> = designations.iter().collect();
     records.sort_unstable_by(|a, b| a.record.cmp(&b.record));
     let mut union = Union { room: Room::left_by(subject), records, is_wanted, found: Vec::new() };
@@ -45,12 +45,12 @@ pub(super) fn unite(
 struct Union<'a> {
     records: Vec<&'a Designation>,
     room: Room,
-    is_wanted: &'a dyn Fn(&Found) -> bool,
-    found: Vec<Found>,
+    is_wanted: &'a dyn Fn(&UnionDetail) -> bool,
+    found: Vec<UnionDetail>,
 }
 
 /// An item, and the key by which it is compared.
-struct Keyed<T, K> {
+struct KeyedItem<T, K> {
     item: T,
     key: K,
 }
@@ -87,7 +87,7 @@ impl<'a> Union<'a> {
         let (is_wanted, mut found) = (self.is_wanted, Vec::new());
         self.add(present, of, T::key, rank, T::covers, |item, records| {
             let (detail, key) = item.described();
-            found.push(Found { detail, key, facts: vec![item.fact()], records });
+            found.push(UnionDetail { detail, key, facts: vec![item.fact()], records });
             found.last().is_some_and(is_wanted)
         });
         self.found.append(&mut found);
@@ -148,14 +148,14 @@ impl<'a> Union<'a> {
         mut take: impl FnMut(&T, Vec<SourceRecord>) -> bool,
     ) {
         let known: Vec<K> = present.iter().map(&key).collect();
-        let mut offered: Vec<(Keyed<T, K>, &SourceRecord)> = Vec::new();
+        let mut offered: Vec<(KeyedItem<T, K>, &SourceRecord)> = Vec::new();
         for designation in &self.records {
-            let items = of(&designation.subject).into_iter().map(|item| Keyed { key: key(&item), item });
+            let items = of(&designation.subject).into_iter().map(|item| KeyedItem { key: key(&item), item });
             offered.extend(items.map(|item| (item, &designation.record)));
         }
         // The sort is stable, so items of equal rank keep the order of the records.
         offered.sort_by_key(|(keyed, _)| rank(&keyed.item, &keyed.key));
-        let mut new: Vec<&Keyed<T, K>> = Vec::new();
+        let mut new: Vec<&KeyedItem<T, K>> = Vec::new();
         for (keyed, _) in &offered {
             let mut all = known.iter().chain(new.iter().map(|keyed| &keyed.key));
             if !all.any(|known| covers(known, &keyed.key)) && self.room.take(present.len() + new.len(), &keyed.item) {
@@ -163,7 +163,7 @@ impl<'a> Union<'a> {
             }
         }
         for keyed in new {
-            let says = |(other, record): &(Keyed<T, K>, &SourceRecord)| {
+            let says = |(other, record): &(KeyedItem<T, K>, &SourceRecord)| {
                 covers(&keyed.key, &other.key).then(|| (*record).clone())
             };
             let mut records: Vec<SourceRecord> = offered.iter().filter_map(says).collect();

@@ -35,7 +35,7 @@ pub(super) fn find(groups: &Groups, earlier: &[Decision], new: &Decision) -> Opt
 
     let (mut decisions, mut through) = (Vec::new(), BTreeSet::new());
     if new.is_same {
-        let sides = [Reached::from(&new.a, &all), Reached::from(&new.b, &all)];
+        let sides = [ConnectedRecords::from(&new.a, &all), ConnectedRecords::from(&new.b, &all)];
         let [a, b] = sides.each_ref().map(|side| side.entry(groups));
         if let Some((a, b)) = a.zip(b).filter(|(a, b)| a != b) {
             return Some(Contradiction::Entries([a.clone(), b.clone()]));
@@ -49,9 +49,10 @@ pub(super) fn find(groups: &Groups, earlier: &[Decision], new: &Decision) -> Opt
         }
     } else {
         // A person may overrule automatic evidence. It only counts as a part of a chain of decisions.
-        let mut links = if Reached::from(&new.a, &automatic).path_to(&new.b).is_some() { decided } else { all };
+        let mut links =
+            if ConnectedRecords::from(&new.a, &automatic).path_to(&new.b).is_some() { decided } else { all };
         // Each of these paths has a decision, so each round removes a link.
-        while let Some(path) = Reached::from(&new.a, &links).path_to(&new.b).filter(|path| !path.is_empty()) {
+        while let Some(path) = ConnectedRecords::from(&new.a, &links).path_to(&new.b).filter(|path| !path.is_empty()) {
             decisions.extend(path.iter().filter_map(|link| link.decision.cloned()));
             through.extend(path.iter().filter(|link| link.decision.is_none()).map(|link| link.ends));
             links.retain(|link| link.decision.is_none() || !path.contains(link));
@@ -70,9 +71,9 @@ struct Link<'a> {
 }
 
 /// The records that links connect with a first one. Each of the others has the record before it on a shortest path, and their link.
-struct Reached<'a>(BTreeMap<&'a SourceRecord, Option<(&'a SourceRecord, Link<'a>)>>);
+struct ConnectedRecords<'a>(BTreeMap<&'a SourceRecord, Option<(&'a SourceRecord, Link<'a>)>>);
 
-impl<'a> Reached<'a> {
+impl<'a> ConnectedRecords<'a> {
     fn from(first: &'a SourceRecord, links: &[Link<'a>]) -> Self {
         let (mut reached, mut waiting) = (BTreeMap::from([(first, None)]), VecDeque::from([first]));
         while let Some(record) = waiting.pop_front() {

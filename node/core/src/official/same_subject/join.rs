@@ -20,13 +20,13 @@ pub(super) fn groups(mut profiles: Vec<Profile>, decisions: &[Decision]) -> Grou
         decisions.filter_map(|d| Some((*places.get(&d.a)?, *places.get(&d.b)?, d.because.as_str())))
     };
     let different: Vec<(usize, usize)> = decided(false).map(|(a, b, _)| (a, b)).collect();
-    let mut joined = Joined { profiles: &profiles, different: &different, sets: Sets::new(profiles.len()) };
+    let mut joined = SubjectJoiner { profiles: &profiles, different: &different, sets: Sets::new(profiles.len()) };
 
     let (mut followed, mut contested) = (Vec::new(), Vec::new());
     let named = agreed(&profiles, &places, &mut contested);
     // Here a record counts for its entry even if that mixes two subjects.
     let (by_people, ignored) =
-        Joined { different: &[], ..joined.clone() }.keeping_entries_apart(&named, decided(true).collect());
+        SubjectJoiner { different: &[], ..joined.clone() }.keeping_entries_apart(&named, decided(true).collect());
     let referred = references(&profiles, &places, &mut contested);
     let forged: Vec<UniqueNumber> = profiles.iter().flat_map(|profile| &profile.forged).cloned().collect();
     let numbered = numbers(&profiles, &forged, &mut contested);
@@ -223,13 +223,13 @@ enum Strength {
 }
 
 #[derive(Clone)]
-struct Joined<'a> {
+struct SubjectJoiner<'a> {
     profiles: &'a [Profile],
     different: &'a [(usize, usize)],
     sets: Sets,
 }
 
-impl Joined<'_> {
+impl SubjectJoiner<'_> {
     /// Sets aside the decisions that would join two entries. Followed, they would cost both entries all their records.
     fn keeping_entries_apart(
         mut self,

@@ -12,7 +12,7 @@ use crate::values::edtf::{DateRange, PartialDate};
 pub(super) struct Index<'a> {
     groups: &'a Groups,
     /// For each code in lower case.
-    programmes: HashMap<String, Vec<Listing<'a>>>,
+    programmes: HashMap<String, Vec<ProgrammeRecord<'a>>>,
     /// For each title in lower case.
     acts: HashMap<String, Vec<usize>>,
     /// In both directions, because a link can be in the records of either subject.
@@ -22,7 +22,7 @@ pub(super) struct Index<'a> {
 }
 
 /// A record under a programme.
-struct Listing<'a> {
+struct ProgrammeRecord<'a> {
     subject: usize,
     authority: &'a str,
     on: Option<PartialDate>,
@@ -45,7 +45,7 @@ impl<'a> Index<'a> {
         for (subject, group) in groups.all().iter().enumerate() {
             for profile in group.profiles() {
                 for Programme { authority, code } in profile.programmes() {
-                    let listing = Listing { subject, authority, on: profile.listed_on() };
+                    let listing = ProgrammeRecord { subject, authority, on: profile.listed_on() };
                     index.programmes.entry(code.to_lowercase()).or_default().push(listing);
                 }
                 for act in profile.legal_basis() {

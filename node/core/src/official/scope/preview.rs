@@ -4,7 +4,7 @@ use serde::Serialize;
 
 /// Numbers of subjects. Records that are not yet known to be about the same subject count separately.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-pub struct Preview {
+pub struct ScopePreview {
     /// For each rule that includes, in the order of the scope.
     pub rules: Vec<RulePreview>,
     pub in_scope: u64,

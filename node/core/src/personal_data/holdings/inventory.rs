@@ -7,7 +7,7 @@ use super::{NotSearched, Place};
 
 /// One kind of stored text. Its words are Markdown, for the manual.
 #[derive(Debug)]
-pub struct Kept {
+pub struct StoredTextKind {
     /// The texts.
     pub what: &'static str,
     /// Who has them.
@@ -43,8 +43,8 @@ pub enum Search {
 }
 
 /// In the order of the answer.
-pub static INVENTORY: &[Kept] = &[
-    Kept {
+pub static INVENTORY: &[StoredTextKind] = &[
+    StoredTextKind {
         what: "your records with all their versions, the conditions on evidence, who asked for a delisting",
         home: Home::Store,
         tables: &["record", "record_version", "share", "judgement:conditions", "judgement:delisting_wrote"],
@@ -52,7 +52,7 @@ pub static INVENTORY: &[Kept] = &[
         search: Search::Finds(Place::OwnRecord),
         removed_by: "[erasing](#erase-a-record) the record. A withdrawal or a recall does not",
     },
-    Kept {
+    StoredTextKind {
         what: "why a partner keeps a recalled record",
         home: Home::Store,
         tables: &["recall_reason:answer"],
@@ -60,7 +60,7 @@ pub static INVENTORY: &[Kept] = &[
         search: Search::Finds(Place::OwnRecord),
         removed_by: "erasing the record",
     },
-    Kept {
+    StoredTextKind {
         what: "partners' records",
         home: Home::Store,
         tables: &["copy", "copy_retained"],
@@ -69,7 +69,7 @@ pub static INVENTORY: &[Kept] = &[
         removed_by: "the partner's withdrawal or recall, or the end of the release, unless you \
             [retain](records.md#withdraw-or-recall-a-record) the copy",
     },
-    Kept {
+    StoredTextKind {
         what: "copies that you retain after a recall",
         home: Home::Store,
         tables: &["copy:recalled", "copy_retained:recalled"],
@@ -77,7 +77,7 @@ pub static INVENTORY: &[Kept] = &[
         search: Search::Skips(NotSearched::ClosedCopies),
         removed_by: "ending the retention",
     },
-    Kept {
+    StoredTextKind {
         what: "the court and case of a partner's former consent",
         home: Home::Store,
         tables: &["copy_consent"],
@@ -85,7 +85,7 @@ pub static INVENTORY: &[Kept] = &[
         search: Search::Skips(NotSearched::ClosedCopies),
         removed_by: "nothing, so that you can tell that court",
     },
-    Kept {
+    StoredTextKind {
         what: "entries with their earlier texts, and the statements of adopted motions",
         home: Home::List,
         tables: &["public_text"],
@@ -94,7 +94,7 @@ pub static INVENTORY: &[Kept] = &[
         removed_by: "an [annulment](corrections.md#what-an-annulment-leaves) or a \
             [motion](corrections.md#erase-earlier-texts). A delisting does not",
     },
-    Kept {
+    StoredTextKind {
         what: "the text of a ballot that is not adopted",
         home: Home::List,
         tables: &["public_text"],
@@ -102,7 +102,7 @@ pub static INVENTORY: &[Kept] = &[
         search: Search::Finds(Place::Ballot),
         removed_by: "the end of the ballot",
     },
-    Kept {
+    StoredTextKind {
         what: "measures, and the reasons for holds, objections and votes",
         home: Home::List,
         tables: &["command", "raft_log"],
@@ -110,7 +110,7 @@ pub static INVENTORY: &[Kept] = &[
         search: Search::Finds(Place::Ballot),
         removed_by: "nothing",
     },
-    Kept {
+    StoredTextKind {
         what: "names and numbers of imported official lists",
         home: Home::Store,
         tables: &["designation"],
@@ -118,7 +118,7 @@ pub static INVENTORY: &[Kept] = &[
         search: Search::Finds(Place::OfficialList),
         removed_by: "nothing, also for a retired list",
     },
-    Kept {
+    StoredTextKind {
         what: "approvals, with your reasons for keeping a partner's record",
         home: Home::Store,
         tables: &["approval", "approval_item", "recall_reason"],
@@ -127,7 +127,7 @@ pub static INVENTORY: &[Kept] = &[
         removed_by: "erasing your record that they are about. A name from a ballot or an entry goes with \
             that text. Those reasons and other texts stay",
     },
-    Kept {
+    StoredTextKind {
         what: "the reasons of your reviews",
         home: Home::Store,
         tables: &["judgement:review_reasons"],
@@ -135,7 +135,7 @@ pub static INVENTORY: &[Kept] = &[
         search: Search::Finds(Place::Approval),
         removed_by: "`comity personal-data erase APPROVAL`",
     },
-    Kept {
+    StoredTextKind {
         what: "the scope, your decisions on gaps and matches",
         home: Home::Store,
         tables: &["judgement:scope", "judgement:gap", "judgement:match"],
@@ -143,7 +143,7 @@ pub static INVENTORY: &[Kept] = &[
         search: Search::Skips(NotSearched::Decisions),
         removed_by: "an annulment removes the decisions on that entry's gaps. The others stay",
     },
-    Kept {
+    StoredTextKind {
         what: "other fields and earlier versions of official lists",
         home: Home::Store,
         tables: &["designation", "list_snapshot", "official_list"],
@@ -151,7 +151,7 @@ pub static INVENTORY: &[Kept] = &[
         search: Search::Skips(NotSearched::OfficialTexts),
         removed_by: "nothing",
     },
-    Kept {
+    StoredTextKind {
         what: "[dossiers](dossiers.md), exports, spreadsheets, printouts",
         home: Home::Outside,
         tables: &[],
@@ -159,7 +159,7 @@ pub static INVENTORY: &[Kept] = &[
         search: Search::Skips(NotSearched::Files),
         removed_by: "whoever has them",
     },
-    Kept {
+    StoredTextKind {
         what: "[backups](backup.md)",
         home: Home::Outside,
         tables: &[],
@@ -167,7 +167,7 @@ pub static INVENTORY: &[Kept] = &[
         search: Search::Skips(NotSearched::Files),
         removed_by: "`store.backup_days` (30). Delete copies on other machines yourself",
     },
-    Kept {
+    StoredTextKind {
         what: "policies, markings, groups, the table of people, pinned keys",
         home: Home::Store,
         tables: &["policy_version", "policies", "marking", "recall_received", "party_group", "pins", "store_note"],
@@ -175,7 +175,7 @@ pub static INVENTORY: &[Kept] = &[
         search: Search::Skips(NotSearched::Administration),
         removed_by: "nothing: earlier versions stay",
     },
-    Kept {
+    StoredTextKind {
         what: "the approvals of those, and of a declared loss",
         home: Home::Store,
         tables: &["approval:policy", "approval:restore"],
@@ -183,7 +183,7 @@ pub static INVENTORY: &[Kept] = &[
         search: Search::Skips(NotSearched::Administration),
         removed_by: "nothing",
     },
-    Kept {
+    StoredTextKind {
         what: "the access log and its [archives](access-log.md#move-old-entries-into-files): ids, each \
             dossier's authority, an administrator's reasons",
         home: Home::Store,
@@ -192,7 +192,7 @@ pub static INVENTORY: &[Kept] = &[
         search: Search::Skips(NotSearched::Logs),
         removed_by: "nothing",
     },
-    Kept {
+    StoredTextKind {
         what: "replaced votes and refused commands",
         home: Home::List,
         tables: &["command", "raft_log"],
@@ -200,7 +200,7 @@ pub static INVENTORY: &[Kept] = &[
         search: Search::Skips(NotSearched::Logs),
         removed_by: "nothing",
     },
-    Kept {
+    StoredTextKind {
         what: "stored answers to requests",
         home: Home::Store,
         tables: &["answered_call"],
@@ -208,7 +208,7 @@ pub static INVENTORY: &[Kept] = &[
         search: Search::Skips(NotSearched::Bookkeeping),
         removed_by: "30 days, or erasing their record",
     },
-    Kept {
+    StoredTextKind {
         what: "the ids that programs gave their requests, and the names of exports",
         home: Home::Store,
         tables: &["record", "approval_request", "judgement:exported"],
@@ -216,7 +216,7 @@ pub static INVENTORY: &[Kept] = &[
         search: Search::Skips(NotSearched::Bookkeeping),
         removed_by: "nothing",
     },
-    Kept {
+    StoredTextKind {
         what: "keyed digests of the names, numbers and official records of an annulled subject, so that nobody relists \
             it unnoticed. Whoever can draft or search can test a guess",
         home: Home::Store,
@@ -225,7 +225,7 @@ pub static INVENTORY: &[Kept] = &[
         search: Search::Finds(Place::Entry),
         removed_by: "nothing",
     },
-    Kept {
+    StoredTextKind {
         what: "keyed digests of what amendments removed, and of the words that name an annulled subject. \
             Whoever has the store's key can test a guess",
         home: Home::Store,

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 
 use crate::records::marking::{Compartment, Tier};
-use crate::values::violation::{Explained, FieldProblem, Violations};
+use crate::values::violation::{ExplainedProblem, FieldProblem, Violations};
 
 /// One human, in all their roles.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -39,7 +39,7 @@ impl Person {
     }
 }
 
-fn display_name_problem(name: &str) -> Option<Explained> {
+fn display_name_problem(name: &str) -> Option<ExplainedProblem> {
     if name.trim().is_empty() {
         return Some(FieldProblem::Required.into());
     }

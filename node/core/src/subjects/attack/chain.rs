@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use crate::list::EntryId;
-use crate::list::entry_graph::{End, EndStatus, EntryGraph, Held, Tie, ties_on};
+use crate::list::entry_graph::{End, EndStatus, EntryGraph, LinkOnDate, Tie, ties_on};
 use crate::values::edtf::DateRange;
 
 /// The most rows of a chain.
@@ -28,7 +28,7 @@ pub struct ChainRow {
     /// The unit or person.
     pub who: End,
     /// Its links to what it belongs to, and then to its commanders.
-    pub superiors: Vec<(Tie, Held)>,
+    pub superiors: Vec<(Tie, LinkOnDate)>,
     /// Whether links that all held on the date lead to it from an entry of the attack.
     pub is_certain: bool,
 }
@@ -37,7 +37,7 @@ pub struct ChainRow {
 struct Step<'a> {
     who: End,
     /// Its parent, and the link from there. A root has none.
-    link: Option<(End, &'a Tie, Held)>,
+    link: Option<(End, &'a Tie, LinkOnDate)>,
     is_certain: bool,
 }
 
@@ -115,7 +115,7 @@ fn links<'a>(
     entry: &EntryId,
     date: DateRange,
     relations: &'static [&str],
-) -> impl Iterator<Item = (&'a Tie, Held)> + use<'a> {
+) -> impl Iterator<Item = (&'a Tie, LinkOnDate)> + use<'a> {
     let counts = |tie: &Tie| relations.contains(&tie.relation.code.as_str()) && tie.end.status != EndStatus::Annulled;
     ties_on(network.ties(entry), date).filter(move |(tie, _)| counts(tie))
 }
@@ -140,10 +140,10 @@ fn tree<'a>(
             let mut next = Vec::from_iter(links(network, entry, date, relations));
             next.retain(|(tie, _)| tie.relation.code != "member_of" || !tie.end.entry.as_ref().is_none_or(&has_tree));
             next.sort_by_key(|(tie, held)| (&tie.relation, *held));
-            let child = |(tie, held): (&'a Tie, Held)| Step {
+            let child = |(tie, held): (&'a Tie, LinkOnDate)| Step {
                 who: tie.end.clone(),
                 link: Some((row.who.clone(), tie, held)),
-                is_certain: row.is_certain && held == Held::Yes,
+                is_certain: row.is_certain && held == LinkOnDate::Yes,
             };
             open.extend(next.into_iter().rev().map(child));
         }

@@ -109,27 +109,27 @@ crate::words! {
 }
 
 impl Cause {
-    pub fn explained(self, description: impl Into<String>) -> Explained {
+    pub fn explained(self, description: impl Into<String>) -> ExplainedProblem {
         FieldProblem::Invalid { cause: Some(self) }.explained(description)
     }
 }
 
 /// A problem with its English description.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Explained {
+pub struct ExplainedProblem {
     pub problem: FieldProblem,
     pub description: String,
 }
 
 impl FieldProblem {
     /// For a cause that only its English description names.
-    pub fn invalid(description: impl Into<String>) -> Explained {
+    pub fn invalid(description: impl Into<String>) -> ExplainedProblem {
         Self::Invalid { cause: None }.explained(description)
     }
 
     /// With a description that says more than the code's own.
-    pub fn explained(self, description: impl Into<String>) -> Explained {
-        Explained { problem: self, description: description.into() }
+    pub fn explained(self, description: impl Into<String>) -> ExplainedProblem {
+        ExplainedProblem { problem: self, description: description.into() }
     }
 
     pub fn between(min: u32, max: impl Into<u64>) -> Self {
@@ -151,7 +151,7 @@ impl FieldProblem {
     }
 }
 
-impl From<FieldProblem> for Explained {
+impl From<FieldProblem> for ExplainedProblem {
     fn from(problem: FieldProblem) -> Self {
         Self { description: problem.to_string(), problem }
     }

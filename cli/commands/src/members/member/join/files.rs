@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use comity_client::invitation::Invitation;
-use comity_core::list::export::Known;
+use comity_core::list::export::KnownVoterRule;
 use comity_offline::failure::Failure;
 use comity_system::file::write_whole;
 use comity_system::known_lists::compared_file;
@@ -61,7 +61,7 @@ pub(super) fn write(path: &Path, bytes: &[u8]) -> Result<(), Failure> {
 pub(super) fn write_list(invitation: &Invitation, path: &Path) -> Result<(), Failure> {
     // The node verifies the list again, and knows only the founders. A running one reads both files when the list changes.
     let (list, compared) = (&invitation.list, compared_file(path));
-    if invitation.known != Known::FOUNDERS {
+    if invitation.known != KnownVoterRule::FOUNDERS {
         write(&compared, list.digests().iter().map(|digest| format!("{digest}\n")).collect::<String>().as_bytes())?;
     } else if compared.exists() {
         std::fs::remove_file(&compared).map_err(|error| not_written(&compared, &error))?;

@@ -12,7 +12,7 @@ use crate::testing::{AccessLogOf, Federation, member, tries};
 /// remove some.
 struct Proof {
     attested: Attested,
-    proven: Proven,
+    proven: BundleContents,
     leaves: Vec<(u64, AccessLeaf)>,
 }
 

@@ -12,7 +12,7 @@ fn sample(leaves: u64) -> (Federation, AccessLogOf) {
 }
 
 /// Reads a bundle in pieces of this size. Returns what it proves and the numbers of its leaves.
-fn read(bytes: &[u8], piece: usize, wanted: &[u64]) -> Result<(Proven, Vec<u64>), InvalidBundle> {
+fn read(bytes: &[u8], piece: usize, wanted: &[u64]) -> Result<(BundleContents, Vec<u64>), InvalidBundle> {
     let (mut verifier, mut numbers) = (BundleVerifier::new(wanted.to_vec()), Vec::new());
     for piece in bytes.chunks(piece) {
         verifier.push(piece, |leaf| numbers.push(leaf.number))?;
@@ -72,7 +72,7 @@ proptest! {
 }
 
 /// A bundle whose header has one line replaced.
-fn with_line(line: &str, other: &str) -> Result<(Proven, Vec<u64>), InvalidBundle> {
+fn with_line(line: &str, other: &str) -> Result<(BundleContents, Vec<u64>), InvalidBundle> {
     let (federation, log) = sample(40);
     let bytes = log.range(&federation, 3, 30, &[20]);
     let at = bytes.windows(line.len()).position(|part| part == line.as_bytes()).unwrap();

@@ -56,7 +56,7 @@ impl LeafBytes<'_> {
 
 /// What a bundle proves, if the signatures of its checkpoint are valid.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Proven {
+pub struct BundleContents {
     pub header: Header,
     /// The times of the first and the last leaf.
     pub times: Option<(Timestamp, Timestamp)>,
@@ -162,7 +162,7 @@ impl BundleVerifier {
     ///
     /// # Errors
     /// The bundle is not complete.
-    pub fn finish(mut self) -> Result<Proven, InvalidBundle> {
+    pub fn finish(mut self) -> Result<BundleContents, InvalidBundle> {
         let leaf = self.header.as_ref().map(|header| match (header.shape, self.buffer.first_chunk::<8>()) {
             // The number of a selected leaf is in its own first bytes.
             (Shape::Selected, Some(number)) => u64::from_be_bytes(*number),
@@ -181,7 +181,7 @@ impl BundleVerifier {
             // root.
             roots.entry(size).or_insert(root);
         }
-        Ok(Proven { times, annexes_withheld: self.annexes_withheld, roots, header })
+        Ok(BundleContents { times, annexes_withheld: self.annexes_withheld, roots, header })
     }
 
     /// Reads the next item and returns its length, or `None` if it is not complete yet.
