@@ -1,6 +1,6 @@
 //! The picture beside the coalition's name.
 
-use crate::svg::{self, Refused};
+use crate::svg::{self, SvgRefusal};
 
 /// Equal seats at a round table, as an element for a page.
 pub const DEFAULT_EMBLEM_ELEMENT: &str = include_str!("../assets/emblem.svg");
@@ -74,9 +74,9 @@ impl Emblem {
         }
         let text = std::str::from_utf8(&bytes).map_err(|_| EmblemError::NotAPicture)?;
         svg::check(text).map_err(|refused| match refused {
-            Refused::Malformed => EmblemError::NotAPicture,
-            Refused::Active(found) => EmblemError::Active { found: found.chars().take(40).collect() },
-            Refused::External => EmblemError::External,
+            SvgRefusal::Malformed => EmblemError::NotAPicture,
+            SvgRefusal::Active(found) => EmblemError::Active { found: found.chars().take(40).collect() },
+            SvgRefusal::External => EmblemError::External,
         })?;
         Ok(Self { media_type: SVG, bytes })
     }

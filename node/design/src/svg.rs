@@ -9,17 +9,17 @@ const ACTIVE_ELEMENTS: [&str; 11] =
 const INNER_REFERENCES: [&str; 3] = ["#", "data:image/png;", "data:image/jpeg;"];
 
 #[derive(Debug)]
-pub(crate) enum Refused<'a> {
+pub(crate) enum SvgRefusal<'a> {
     Malformed,
     Active(&'a str),
     External,
 }
 
-pub(crate) fn check(text: &str) -> Result<(), Refused<'_>> {
+pub(crate) fn check(text: &str) -> Result<(), SvgRefusal<'_>> {
     let mut rest = text.trim_start_matches('\u{FEFF}').trim_start();
     // XML has no such characters. In some encodings they switch the character set, and could hide a name from this check.
     if !rest.starts_with('<') || rest.contains(|c: char| c < ' ' && !matches!(c, '\t' | '\n' | '\r')) {
-        return Err(Refused::Malformed);
+        return Err(SvgRefusal::Malformed);
     }
     let (mut open, mut has_root) = (Vec::new(), false);
     while let Some((_, markup)) = rest.split_once('<') {
@@ -28,37 +28,37 @@ pub(crate) fn check(text: &str) -> Result<(), Refused<'_>> {
         } else if let Some(data) = markup.strip_prefix("![CDATA[") {
             split(data, "]]>")?.1
         } else if markup.starts_with("?xml-stylesheet") {
-            return Err(Refused::Active("xml-stylesheet"));
+            return Err(SvgRefusal::Active("xml-stylesheet"));
         } else if markup.starts_with('?') {
             split(markup, "?>")?.1
         } else if markup.starts_with('!') {
             let (declaration, after) = declaration(markup)?;
             // Entities could hide elements from this check.
             if declaration.contains('[') || !declaration.starts_with("!DOCTYPE") {
-                return Err(Refused::Active("ENTITY"));
+                return Err(SvgRefusal::Active("ENTITY"));
             }
             after
         } else if let Some(end) = markup.strip_prefix('/') {
             let (name, after) = split(end, ">")?;
             if open.pop() != Some(name.trim_end()) {
-                return Err(Refused::Malformed);
+                return Err(SvgRefusal::Malformed);
             }
             after
         } else {
             let (tag, after) = start_tag(markup)?;
             if open.is_empty() && (has_root || tag.name != "svg" || !tag.has_namespace) {
-                return Err(Refused::Malformed);
+                return Err(SvgRefusal::Malformed);
             }
             has_root = true;
             open.extend((!tag.is_closed).then_some(tag.name));
             after
         };
     }
-    if has_root && open.is_empty() { Ok(()) } else { Err(Refused::Malformed) }
+    if has_root && open.is_empty() { Ok(()) } else { Err(SvgRefusal::Malformed) }
 }
 
 /// Splits at the first `>` outside quotes.
-fn declaration(markup: &str) -> Result<(&str, &str), Refused<'_>> {
+fn declaration(markup: &str) -> Result<(&str, &str), SvgRefusal<'_>> {
     let mut quote = None;
     let is_end = |c: char| {
         match quote {
@@ -68,7 +68,7 @@ fn declaration(markup: &str) -> Result<(&str, &str), Refused<'_>> {
         }
         quote.is_none() && c == '>'
     };
-    markup.split_once(is_end).ok_or(Refused::Malformed)
+    markup.split_once(is_end).ok_or(SvgRefusal::Malformed)
 }
 
 struct StartTag<'a> {
@@ -79,11 +79,11 @@ struct StartTag<'a> {
 }
 
 /// Reads what follows `<`, and returns the text after the tag.
-fn start_tag(markup: &str) -> Result<(StartTag<'_>, &str), Refused<'_>> {
+fn start_tag(markup: &str) -> Result<(StartTag<'_>, &str), SvgRefusal<'_>> {
     let end = markup.find(|c: char| c.is_whitespace() || c == '/' || c == '>');
-    let (name, mut rest) = end.and_then(|end| markup.split_at_checked(end)).ok_or(Refused::Malformed)?;
+    let (name, mut rest) = end.and_then(|end| markup.split_at_checked(end)).ok_or(SvgRefusal::Malformed)?;
     if ACTIVE_ELEMENTS.contains(&local_name(name).as_str()) {
-        return Err(Refused::Active(name));
+        return Err(SvgRefusal::Active(name));
     }
     let mut has_namespace = false;
     loop {
@@ -93,25 +93,25 @@ fn start_tag(markup: &str) -> Result<(StartTag<'_>, &str), Refused<'_>> {
         }
         let (attribute, quoted) = split(rest, "=")?;
         let (attribute, quoted) = (attribute.trim_end(), quoted.trim_start());
-        let (quote, quoted) = quoted.split_at_checked(1).ok_or(Refused::Malformed)?;
+        let (quote, quoted) = quoted.split_at_checked(1).ok_or(SvgRefusal::Malformed)?;
         if !matches!(quote, "\"" | "'") || attribute.contains(['<', '>', ' ']) {
-            return Err(Refused::Malformed);
+            return Err(SvgRefusal::Malformed);
         }
         let (value, after) = split(quoted, quote)?;
         let local = local_name(attribute);
         if local.starts_with("on") {
-            return Err(Refused::Active(attribute));
+            return Err(SvgRefusal::Active(attribute));
         }
         if matches!(local.as_str(), "href" | "src") && !INNER_REFERENCES.iter().any(|inner| value.starts_with(inner)) {
-            return Err(Refused::External);
+            return Err(SvgRefusal::External);
         }
         has_namespace |= attribute == "xmlns" && value == NAMESPACE;
         rest = after;
     }
 }
 
-fn split<'a>(text: &'a str, end: &str) -> Result<(&'a str, &'a str), Refused<'a>> {
-    text.split_once(end).ok_or(Refused::Malformed)
+fn split<'a>(text: &'a str, end: &str) -> Result<(&'a str, &'a str), SvgRefusal<'a>> {
+    text.split_once(end).ok_or(SvgRefusal::Malformed)
 }
 
 /// A name without its prefix, in lower case.
