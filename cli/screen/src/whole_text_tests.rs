@@ -14,7 +14,7 @@ use comity_core::subjects::subject::{NameKind, NameQuality, Subject};
 use comity_core::testing::{Depth, Federation, History, is_thorough, member};
 use comity_core::values::canonical::{self, Hex32};
 use comity_core::{MemberId, Timestamp};
-use comity_dossier::{Change, Given, ListHistory};
+use comity_dossier::{Change, IssuedDossier, ListHistory};
 use comity_names::{Customer, DEFAULT_MIN_SCORE};
 use comity_publish::{How, Pages, ProvenList, publish};
 use serde_json::{Value, json};
@@ -271,7 +271,8 @@ impl World {
                 ListHistory::of_export(genesis, &proof.list, &proven.list().list, proven.verified_export());
             for entry in proof.list.entries().filter(|entry| entry.status == PublishedStatus::Listed) {
                 let (named, relisted) = Default::default();
-                let given = Given { entry: entry.id.clone(), sender: france(), list_size: proof.size, named, relisted };
+                let given =
+                    IssuedDossier { entry: entry.id.clone(), sender: france(), list_size: proof.size, named, relisted };
                 let changes = given.changes(&history, &annulled, usize::MAX);
                 let printed = stated(&entry.whole_text().unwrap().subject);
                 self.assert_only_true_details_are_told(&entry.id, &printed, &changes);

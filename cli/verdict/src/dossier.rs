@@ -10,7 +10,7 @@ use comity_core::members::genesis::Genesis;
 use comity_core::subjects::subject::state_name;
 use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, Timestamp, counted};
-use comity_dossier::{ChangeRow, Cover, Report, Signed, Verdict};
+use comity_dossier::{ChangeRow, Cover, Report, SignedDossier, Verdict};
 use comity_publish::ProvenList;
 use serde::Serialize;
 
@@ -75,7 +75,7 @@ struct ListedEntry {
 /// What the verdict was computed from.
 struct Basis<'a> {
     received: &'a ReceivedDossier<'a>,
-    signed: &'a Signed,
+    signed: &'a SignedDossier,
     genesis: &'a Genesis,
     proof: VerifiedList,
     newer: Option<&'a ProvenList>,
@@ -93,7 +93,7 @@ impl<'a> ProvenDossier<'a> {
     /// Compares a signed dossier with its own proof, and with today's list if the reader has that.
     pub fn new(
         received: &'a ReceivedDossier<'a>,
-        signed: &'a Signed,
+        signed: &'a SignedDossier,
         genesis: &'a Arc<Genesis>,
         mut known: KnownVoterRule,
         todays: Option<TodaysList<'a>>,
@@ -271,7 +271,7 @@ impl<'a> ProvenDossier<'a> {
 /// The enclosed proof, if it holds and says what the dossier says.
 fn own_proof(
     received: &ReceivedDossier<'_>,
-    signed: &Signed,
+    signed: &SignedDossier,
     genesis: &Arc<Genesis>,
     known: &KnownVoterRule,
 ) -> Result<VerifiedList, Refusal> {

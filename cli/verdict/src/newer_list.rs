@@ -2,7 +2,7 @@
 
 use comity_core::Timestamp;
 use comity_core::list::export::{KeyStanding, Older};
-use comity_dossier::Signed;
+use comity_dossier::SignedDossier;
 use comity_publish::ProvenList;
 use serde::Serialize;
 
@@ -28,7 +28,7 @@ impl NewerList {
     /// The list must be at least as long as the dossier's own proof.
     pub(crate) fn of(
         received: &ReceivedDossier<'_>,
-        signed: &Signed,
+        signed: &SignedDossier,
         (newer, doubts): (&ProvenList, &[ListDoubt]),
         now: Timestamp,
     ) -> Result<Self, Refusal> {

@@ -11,7 +11,7 @@ use comity_core::list::export::{KnownVoterRule, ListExport, VerifiedList};
 use comity_core::members::genesis::Genesis;
 use comity_core::records::bag::{PayloadFile, payload_sha256, tag_unlike_a_new_bags};
 use comity_dossier::{
-    CONTENTS, DESKTOP_FILES, PROOF, STATEMENT, Signed, Unproven, UnreadableZip, Unzipped, ZIP_MAX_BYTES,
+    CONTENTS, DESKTOP_FILES, DossierFault, PROOF, STATEMENT, SignedDossier, UnreadableZip, UnzippedBag, ZIP_MAX_BYTES,
 };
 use comity_intake::{Delivery, IntakeError, Report};
 use comity_system::fs::{self, File};
@@ -63,7 +63,7 @@ impl<'a> ReceivedDossier<'a> {
         let mut bytes = Vec::new();
         let read = File::open(path).and_then(|file| file.take(ZIP_MAX_BYTES).read_to_end(&mut bytes));
         read.map_err(Refusal::unreadable(path))?;
-        let bag = Unzipped::read(&bytes).map_err(|error| match error {
+        let bag = UnzippedBag::read(&bytes).map_err(|error| match error {
             UnreadableZip::NoMemory => Refusal::Unreadable(format!("{}: {error}", path.display())),
             UnreadableZip::Ambiguous(_) | UnreadableZip::Doubled | UnreadableZip::EmptyFolder(_) => {
                 Refusal::not_proven(path, error, UNPACK)
@@ -79,9 +79,9 @@ impl<'a> ReceivedDossier<'a> {
     }
 
     /// The statement, if it covers all files.
-    pub fn signed(&self, genesis: &Genesis) -> Result<Signed, Refusal> {
+    pub fn signed(&self, genesis: &Genesis) -> Result<SignedDossier, Refusal> {
         let refused = |error| unproven(self.path, error);
-        let signed = Signed::read(&self.read(STATEMENT)?, &self.read(CONTENTS)?, genesis).map_err(refused)?;
+        let signed = SignedDossier::read(&self.read(STATEMENT)?, &self.read(CONTENTS)?, genesis).map_err(refused)?;
         let mut found = BTreeMap::new();
         let mut folders = BTreeMap::<&str, Vec<PayloadFile>>::new();
         for file in &self.files {
@@ -113,7 +113,7 @@ impl<'a> ReceivedDossier<'a> {
 
     pub(crate) fn read(&self, name: &str) -> Result<Vec<u8>, Refusal> {
         if self.files.iter().all(|file| file.name != name) {
-            return Err(unproven(self.path, Unproven::Missing(name.to_owned())));
+            return Err(unproven(self.path, DossierFault::Missing(name.to_owned())));
         }
         let file = self.path.join("data").join(name);
         match self.unzipped.get(name) {

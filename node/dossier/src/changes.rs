@@ -20,7 +20,7 @@ const LAST_SHOWN: &str =
 
 /// A dossier that has left its ministry.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Given {
+pub struct IssuedDossier {
     pub entry: EntryId,
     pub sender: MemberId,
     /// How many publications it reflects.
@@ -59,7 +59,7 @@ struct Comparison<'a> {
     last_shown: Option<Side>,
 }
 
-impl Given {
+impl IssuedDossier {
     /// The changes in the order of the list, and then who in the entry's network is among the `annulled` of today. The
     /// differences of one change are abridged to `max_chars`.
     pub fn changes(&self, history: &ListHistory, annulled: &BTreeSet<EntryId>, max_chars: usize) -> Vec<Change> {

@@ -26,7 +26,7 @@ mod verify;
 mod zip_layout;
 mod zipped;
 
-pub use self::changes::{Change, Given};
+pub use self::changes::{Change, IssuedDossier};
 pub use self::contents::{CONTENTS, Contents, Cover, EntryFacts, PROOF, STATEMENT, Statement};
 pub use self::dossier::Dossier;
 pub use self::exhibit::{Exhibit, is_ending, material_path};
@@ -34,6 +34,6 @@ pub use self::files::named_entries;
 pub use self::history::ListHistory;
 pub use self::list_report::ListReport;
 pub use self::report::{ChangeRow, Report, Verdict};
-pub use self::verify::{Signed, Unproven};
+pub use self::verify::{DossierFault, SignedDossier};
 pub use self::zip_layout::Ambiguity;
-pub use self::zipped::{DESKTOP_FILES, UnreadableZip, Unzipped, ZIP_MAX_BYTES, is_zipped_dossier, zipped};
+pub use self::zipped::{DESKTOP_FILES, UnreadableZip, UnzippedBag, ZIP_MAX_BYTES, is_zipped_dossier, zipped};

@@ -15,7 +15,7 @@ use serde::Serialize;
 use crate::decisions;
 use crate::exhibit::Exhibit;
 use crate::facts::{Facts, measure_row, state, tie_row, time};
-use crate::verify::Signed;
+use crate::verify::SignedDossier;
 
 /// One fact before and after a change. A change that has no facts to compare is a row without both.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -52,7 +52,7 @@ impl Verdict {
 /// A dossier that is proven, with all that its check has used.
 pub struct Report<'a> {
     pub verdict: Verdict,
-    pub signed: &'a Signed,
+    pub signed: &'a SignedDossier,
     pub genesis: &'a Genesis,
     /// The dossier's own proof.
     pub proof: &'a VerifiedList,
@@ -66,7 +66,7 @@ pub struct Report<'a> {
 #[template(path = "report.html")]
 struct Page<'a> {
     verdict: &'a Verdict,
-    signed: &'a Signed,
+    signed: &'a SignedDossier,
     sender: String,
     has_newer_list: bool,
     is_later: bool,

@@ -87,8 +87,8 @@ pub(super) fn files_with(history: &History, id: &EntryId, with_sources: bool, ch
     dossier.sign(&history.federation.keys(france()).node).unwrap()
 }
 
-pub(super) fn read(history: &History, files: &Files) -> Result<Signed, Unproven> {
-    Signed::read(&files[STATEMENT], &files[CONTENTS], &history.federation.genesis)
+pub(super) fn read(history: &History, files: &Files) -> Result<SignedDossier, DossierFault> {
+    SignedDossier::read(&files[STATEMENT], &files[CONTENTS], &history.federation.genesis)
 }
 
 /// A unit, its commander, and his superior.
@@ -133,16 +133,19 @@ fn a_file_that_is_changed_added_or_removed_is_found() {
     assert_eq!(signed.check_files(&hashes), Ok(()));
     for name in hashes.keys().cloned().chain(["other".to_owned()]) {
         let mut found = hashes.clone();
-        let expected =
-            if found.insert(name.clone(), Hex32([0; 32])).is_some() { Unproven::Changed } else { Unproven::Extra };
+        let expected = if found.insert(name.clone(), Hex32([0; 32])).is_some() {
+            DossierFault::Changed
+        } else {
+            DossierFault::Extra
+        };
         assert_eq!(signed.check_files(&found), Err(expected(name.clone())));
         found.remove(&name);
-        assert_eq!(signed.check_files(&found).err(), hashes.get(&name).map(|_| Unproven::Missing(name)));
+        assert_eq!(signed.check_files(&found).err(), hashes.get(&name).map(|_| DossierFault::Missing(name)));
     }
     let mut contents: Value = serde_json::from_slice(&files[CONTENTS]).unwrap();
     contents["cover"]["intended_use"] = "proceedings".into();
     files.insert(CONTENTS.to_owned(), contents.to_string().into_bytes());
-    assert_eq!(read(&history, &files).err(), Some(Unproven::Changed(CONTENTS.to_owned())));
+    assert_eq!(read(&history, &files).err(), Some(DossierFault::Changed(CONTENTS.to_owned())));
 }
 
 /// What the check of a dossier reports, with the list as it was `then` and as it is `now`.
@@ -162,7 +165,7 @@ fn a_newer_list_says_what_has_changed_since_and_nothing_that_came_before() {
     history.list_text(france(), text("A stranger", &[&unit]));
     assert_eq!(changes(&then, &history, &commander), [""; 0]);
     let signed = read(&then, &files(&then, &commander, false)).unwrap();
-    assert_eq!(signed.check_proof(&proven(&history)), Err(Unproven::OtherEntry));
+    assert_eq!(signed.check_proof(&proven(&history)), Err(DossierFault::OtherEntry));
 
     history.amend_text(france(), commander.clone(), text("DARWAN, Samir", &[&unit]));
     let renamed = "0002 was amended. Name: was “DARWAN, Samir Ali”, now “DARWAN, Samir”";

@@ -13,12 +13,12 @@ use comity_core::signatures::dsse::Envelope;
 use comity_core::values::canonical::{self, Hex32};
 use comity_core::{MemberId, sha256};
 
-use crate::changes::{Change, Given};
+use crate::changes::{Change, IssuedDossier};
 use crate::contents::{CONTENTS, Contents, EntryFacts, PAYLOAD_TYPE, PROOF, STATEMENT, Statement};
 use crate::history::{ListHistory, sets_text};
 
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Unproven {
+pub enum DossierFault {
     #[error("{file}: {problem}")]
     Malformed { file: &'static str, problem: String },
     #[error("it is of another federation, {0}, than the genesis")]
@@ -41,19 +41,19 @@ pub enum Unproven {
 
 /// A dossier that the key in its statement has signed. Only a list says whose key that is.
 #[derive(Debug)]
-pub struct Signed {
+pub struct SignedDossier {
     pub statement: Statement,
     pub contents: Contents,
     /// The hash of the statement's file. It depends on every other file.
     pub sha256: Hex32,
 }
 
-fn malformed<E: ToString>(file: &'static str) -> impl Fn(E) -> Unproven {
-    move |problem| Unproven::Malformed { file, problem: problem.to_string() }
+fn malformed<E: ToString>(file: &'static str) -> impl Fn(E) -> DossierFault {
+    move |problem| DossierFault::Malformed { file, problem: problem.to_string() }
 }
 
-impl Signed {
-    pub fn read(signed: &[u8], contents: &[u8], genesis: &Genesis) -> Result<Self, Unproven> {
+impl SignedDossier {
+    pub fn read(signed: &[u8], contents: &[u8], genesis: &Genesis) -> Result<Self, DossierFault> {
         let envelope = Envelope::from_bytes(signed).map_err(malformed(STATEMENT))?;
         if envelope.payload_type != PAYLOAD_TYPE {
             return Err(malformed(STATEMENT)("not the statement of a dossier, or one of a newer comity"));
@@ -61,10 +61,10 @@ impl Signed {
         let statement: Statement = canonical::from_slice(&envelope.payload).map_err(malformed(STATEMENT))?;
         envelope.verify(&statement.node_key.0).map_err(malformed(STATEMENT))?;
         if statement.federation != genesis.federation() {
-            return Err(Unproven::OtherFederation(statement.federation));
+            return Err(DossierFault::OtherFederation(statement.federation));
         }
         if statement.dossier_sha256.0 != sha256(contents) {
-            return Err(Unproven::Changed(CONTENTS.to_owned()));
+            return Err(DossierFault::Changed(CONTENTS.to_owned()));
         }
         Ok(Self {
             statement,
@@ -74,15 +74,15 @@ impl Signed {
     }
 
     /// `found` has every file, and for a folder of material only the folder.
-    pub fn check_files(&self, found: &BTreeMap<String, Hex32>) -> Result<(), Unproven> {
+    pub fn check_files(&self, found: &BTreeMap<String, Hex32>) -> Result<(), DossierFault> {
         let mut signed = self.contents.files.clone();
         signed.extend([(STATEMENT.to_owned(), self.sha256), (CONTENTS.to_owned(), self.statement.dossier_sha256)]);
         let names: BTreeSet<&String> = signed.keys().chain(found.keys()).collect();
         names.into_iter().try_for_each(|name| match (signed.get(name), found.get(name)) {
             (signed, found) if signed == found => Ok(()),
-            (None, _) => Err(Unproven::Extra(name.clone())),
-            (_, None) => Err(Unproven::Missing(name.clone())),
-            _ => Err(Unproven::Changed(name.clone())),
+            (None, _) => Err(DossierFault::Extra(name.clone())),
+            (_, None) => Err(DossierFault::Missing(name.clone())),
+            _ => Err(DossierFault::Changed(name.clone())),
         })
     }
 
@@ -91,13 +91,13 @@ impl Signed {
     }
 
     /// Compares the entry and the signer with the enclosed proof.
-    pub fn check_proof(&self, proof: &VerifiedList) -> Result<(), Unproven> {
+    pub fn check_proof(&self, proof: &VerifiedList) -> Result<(), DossierFault> {
         let proven = proof.list.get(&self.contents.entry.id).and_then(|entry| {
             let history = entry.history.iter().map(|(_, it)| (it.list_time, it.event.clone())).collect();
             Some(EntryFacts { id: entry.id.clone(), text: entry.whole_text()?.voted().clone(), history })
         });
         if proof.digest() != self.list() || proven.as_ref() != Some(&self.contents.entry) {
-            return Err(Unproven::OtherEntry);
+            return Err(DossierFault::OtherEntry);
         }
         // A node signs with the key that it has at the position of the proof.
         match self.signer_in(proof)? {
@@ -117,7 +117,7 @@ impl Signed {
         export: &ListExport,
     ) -> Vec<Change> {
         let (history, annulled) = ListHistory::of_export(genesis, proof, newer, export);
-        let given = Given {
+        let given = IssuedDossier {
             entry: self.contents.entry.id.clone(),
             sender: self.statement.member,
             list_size: self.statement.list_size,
@@ -152,12 +152,12 @@ impl Signed {
     }
 
     /// What a list says of the signer.
-    pub fn signer_in(&self, list: &VerifiedList) -> Result<KeyStanding, Unproven> {
+    pub fn signer_in(&self, list: &VerifiedList) -> Result<KeyStanding, DossierFault> {
         let member = self.statement.member;
-        match list.node_key_standing(member, self.statement.node_key).ok_or(Unproven::UnknownKey(member))? {
-            (_, KeyStanding::Revoked) => Err(Unproven::Revoked(member)),
+        match list.node_key_standing(member, self.statement.node_key).ok_or(DossierFault::UnknownKey(member))? {
+            (_, KeyStanding::Revoked) => Err(DossierFault::Revoked(member)),
             (MemberStatus::Active, key) => Ok(key),
-            (status, _) => Err(Unproven::NotActive(member, status)),
+            (status, _) => Err(DossierFault::NotActive(member, status)),
         }
     }
 }

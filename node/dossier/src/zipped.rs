@@ -61,14 +61,14 @@ pub fn is_zipped_dossier(file: impl io::Read + io::Seek) -> bool {
 
 /// The bag in a ZIP file, at its top or in its only folder.
 #[derive(Debug, Default)]
-pub struct Unzipped {
+pub struct UnzippedBag {
     /// By their names below `data`.
     pub payload: BTreeMap<String, Vec<u8>>,
     /// All other files.
     pub tags: Vec<PayloadFile>,
 }
 
-impl Unzipped {
+impl UnzippedBag {
     pub fn read(bytes: &[u8]) -> Result<Self, UnreadableZip> {
         let (of_desktop, files): (Vec<_>, Vec<_>) =
             files_in(bytes)?.into_iter().partition(|(name, _)| desktop_part(name).is_some());
@@ -175,13 +175,13 @@ mod tests {
     fn a_bag_is_read_as_it_was_written_and_a_changed_byte_never_gives_another() {
         let payload = [("exhibits/001.json".to_owned(), b"{}".to_vec())];
         let bytes = zipped(&payload).unwrap();
-        let bag = Unzipped::read(&bytes).unwrap();
+        let bag = UnzippedBag::read(&bytes).unwrap();
         assert_eq!(bag.payload, payload.into());
         assert_eq!(tag_unlike_a_new_bags(&[PayloadFile::of("exhibits/001.json", b"{}")], &bag.tags), None);
         for at in 0..bytes.len() {
             let mut changed = bytes.clone();
             changed[at] ^= 0x41;
-            if let Ok(other) = Unzipped::read(&changed) {
+            if let Ok(other) = UnzippedBag::read(&changed) {
                 assert_eq!((&other.payload, &other.tags), (&bag.payload, &bag.tags), "byte {at}");
             }
         }
@@ -189,7 +189,7 @@ mod tests {
 
     #[test]
     fn a_folder_that_was_packed_on_windows_is_read() {
-        let bag = Unzipped::read(&with_names(&["Case 17\\bagit.txt", "Case 17\\data\\a"])).unwrap();
+        let bag = UnzippedBag::read(&with_names(&["Case 17\\bagit.txt", "Case 17\\data\\a"])).unwrap();
         assert_eq!(Vec::from_iter(bag.payload.keys()), ["a"]);
     }
 
@@ -198,7 +198,7 @@ mod tests {
         let with = |names: &[&str]| {
             let manifest = ("Case/manifest-sha256.txt".to_owned(), "0  data/é\n0  data/m/.DS_Store\n".as_bytes());
             let others = names.iter().map(|name| ((*name).to_owned(), b"text".as_slice()));
-            Unzipped::read(&archive(others.chain([manifest])).unwrap())
+            UnzippedBag::read(&archive(others.chain([manifest])).unwrap())
         };
         let bag = with(&["Case/data/e\u{301}", "Case/data/m/.DS_Store"]).unwrap();
         assert_eq!(Vec::from_iter(bag.payload.keys()), ["m/.DS_Store", "é"]);
@@ -214,7 +214,7 @@ mod tests {
             let mut writer = ZipWriter::new(Cursor::new(Vec::new()));
             writer.start_file("data/a", SimpleFileOptions::default()).unwrap();
             writer.add_directory(folder, SimpleFileOptions::default()).unwrap();
-            let refusal = Unzipped::read(writer.finish().unwrap().get_ref()).err().map(|it| it.to_string());
+            let refusal = UnzippedBag::read(writer.finish().unwrap().get_ref()).err().map(|it| it.to_string());
             let expected = (folder != "data/").then(|| UnreadableZip::EmptyFolder(folder.into()).to_string());
             assert_eq!(refusal, expected, "{folder}");
         }
@@ -223,16 +223,16 @@ mod tests {
     #[test]
     fn doubled_and_escaping_names_are_refused() {
         for name in ["../a", "/a", "data/../../a", "..\\a", "C:/a", "data/./a", "data//a", ".. /a"] {
-            assert!(matches!(Unzipped::read(&with_names(&[name])), Err(UnreadableZip::Escaping(_))), "{name}");
+            assert!(matches!(UnzippedBag::read(&with_names(&[name])), Err(UnreadableZip::Escaping(_))), "{name}");
         }
         for names in [["data/a", "data\\a"], ["data/a", "data\\b"], ["a", "data/b\\c"]] {
-            let read = Unzipped::read(&with_names(&names));
+            let read = UnzippedBag::read(&with_names(&names));
             assert!(matches!(read, Err(UnreadableZip::Ambiguous(Ambiguity::Separators))), "{names:?}");
         }
         let mut bytes = with_names(&["data/a", "data/b"]);
         rename(&mut bytes);
-        assert!(matches!(Unzipped::read(&bytes), Err(UnreadableZip::Ambiguous(Ambiguity::Headers))));
+        assert!(matches!(UnzippedBag::read(&bytes), Err(UnreadableZip::Ambiguous(Ambiguity::Headers))));
         rename(&mut bytes);
-        assert!(matches!(Unzipped::read(&bytes), Err(UnreadableZip::Doubled)));
+        assert!(matches!(UnzippedBag::read(&bytes), Err(UnreadableZip::Doubled)));
     }
 }

@@ -11,7 +11,7 @@ use comity_core::messages::task::Tick;
 use comity_core::sharing::dossier::{Addressee, DossierChange, Selection, WhyOmitted};
 use comity_core::values::canonical::{self, Hex32};
 use comity_core::{Marking, RecordId, SpiffeId, Timestamp, VersionId, sha256};
-use comity_dossier::{Change, Given, named_entries};
+use comity_dossier::{Change, IssuedDossier, named_entries};
 use comity_store::approvals::Approval;
 use comity_store::approvals::ticks::Ticked;
 use comity_store::notes::NoteKind;
@@ -202,7 +202,7 @@ impl Dossiers {
             let later = list.history.listings_since(list_size.max(delisted));
             relisted.extend(later.filter_map(|(_, entry)| noted.get(entry)).cloned());
         }
-        Ok(list.of(Given { entry: entry.clone(), sender: self.members.member(), list_size, named, relisted }))
+        Ok(list.of(IssuedDossier { entry: entry.clone(), sender: self.members.member(), list_size, named, relisted }))
     }
 
     async fn changes_of_exhibits(&self, selection: &Selection) -> Result<Vec<(String, DossierChange)>, AppError> {

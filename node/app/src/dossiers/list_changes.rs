@@ -6,7 +6,7 @@ use comity_consensus::Consensus;
 use comity_core::list::{Authority, EntryId, ListState, Publication, PublishedEvent};
 use comity_core::members::genesis::Genesis;
 use comity_core::values::canonical::Hex32;
-use comity_dossier::{Change, Given, ListHistory};
+use comity_dossier::{Change, IssuedDossier, ListHistory};
 
 use crate::error::InternalError;
 
@@ -24,7 +24,7 @@ pub(super) struct ListChanges {
     erased: BTreeSet<Hex32>,
     /// Whether a text had not arrived, so that all must be read again.
     is_incomplete: bool,
-    found: BTreeMap<Given, Vec<Change>>,
+    found: BTreeMap<IssuedDossier, Vec<Change>>,
 }
 
 impl ListChanges {
@@ -39,8 +39,8 @@ impl ListChanges {
         }
     }
 
-    pub(super) fn of(&mut self, dossier: Given) -> Vec<Change> {
-        let compare = |dossier: &Given| dossier.changes(&self.history, &self.annulled, CHANGE_MAX_CHARS);
+    pub(super) fn of(&mut self, dossier: IssuedDossier) -> Vec<Change> {
+        let compare = |dossier: &IssuedDossier| dossier.changes(&self.history, &self.annulled, CHANGE_MAX_CHARS);
         self.found.entry(dossier).or_insert_with_key(compare).clone()
     }
 
