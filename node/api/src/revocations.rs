@@ -13,7 +13,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use comity_app::Node;
 use comity_core::MemberId;
-use comity_identity::revocation::{Added, CrlFile, InvalidCrl, Removals, RevocationStore};
+use comity_identity::revocation::{AddedList, CrlFile, InvalidCrl, Removals, RevocationStore};
 use comity_system::now;
 use tokio::time::Instant;
 
@@ -57,9 +57,9 @@ impl Revocations {
         file: &[u8],
         member: Option<MemberId>,
         removals: Removals,
-    ) -> Result<Vec<Added>, InvalidCrl> {
+    ) -> Result<Vec<AddedList>, InvalidCrl> {
         let added = self.0.store.add(&CrlFile::parse(file)?, member, removals, now())?;
-        for Added { list, .. } in added.iter().filter(|added| added.is_new) {
+        for AddedList { list, .. } in added.iter().filter(|added| added.is_new) {
             tracing::info!(member = %list.member, issuer = %list.issuer, number = %list.number, revoked = list.serials.len(), "a revocation list is in force");
         }
         Ok(added)

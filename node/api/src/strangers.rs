@@ -9,7 +9,7 @@ use comity_app::Node;
 use comity_core::audit::access::certificate::PRESENTED;
 use comity_core::audit::access::{AccessRecord, AccessedResource, Outcome};
 use comity_core::values::canonical;
-use comity_identity::{Presented, RefusedHandshakes};
+use comity_identity::{PresentedCertificate, RefusedHandshakes};
 
 use crate::quota::Quota;
 use crate::table::Listener;
@@ -40,7 +40,7 @@ impl RefusedHandshakeQuota {
 }
 
 /// The source, the reason and a revoked certificate, by which handshakes are grouped.
-type Kind = (String, String, Option<Box<Presented>>);
+type Kind = (String, String, Option<Box<PresentedCertificate>>);
 
 /// Records refused handshakes until the acceptor ends. The first of a kind is written at once; the rest of that minute
 /// share one more leaf. Counts that cannot be written are kept for the next try.
@@ -155,7 +155,7 @@ fn unnamed() -> Kind {
 fn record(listener: Listener, (source, reason, presented): &Kind, count: u64) -> AccessRecord {
     let now = comity_system::now();
     // INVARIANT: it is not in `who`. Certificates are no secret, and this one was refused before its key had signed.
-    let named = |it: &Presented| {
+    let named = |it: &PresentedCertificate| {
         let name = it.id.as_ref().map(|id| AccessedResource::resource(id.to_string()));
         name.into_iter().chain(it.certificate.touched())
     };

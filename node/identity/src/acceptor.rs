@@ -31,7 +31,7 @@ use crate::anchors::SharedTrust;
 use crate::explain::refused_certificate;
 use crate::handshake::{self, HandshakeTimedOut};
 use crate::peer::Peer;
-use crate::refusal::{Presented, RefusedCertificate};
+use crate::refusal::{PresentedCertificate, RefusedCertificate};
 use crate::verifier::client_of;
 use slots::{Slots, Source};
 
@@ -69,7 +69,7 @@ pub struct RefusedHandshake {
     /// A short name of the reason that never changes, such as `certificate_expired`, `not_tls` or `timed_out`.
     pub reason: String,
     /// The certificate, if it was refused as revoked.
-    pub presented: Option<Box<Presented>>,
+    pub presented: Option<Box<PresentedCertificate>>,
     pub at: Timestamp,
 }
 
@@ -98,7 +98,12 @@ impl RefusalReporter {
         self.report_presented(remote, reason, None);
     }
 
-    pub fn report_presented(&self, remote: SocketAddr, reason: &'static str, presented: Option<Box<Presented>>) {
+    pub fn report_presented(
+        &self,
+        remote: SocketAddr,
+        reason: &'static str,
+        presented: Option<Box<PresentedCertificate>>,
+    ) {
         tracing::debug!(%remote, reason, "handshake refused");
         let at = comity_system::now();
         if self.queue.try_send(RefusedHandshake { remote, reason: reason.to_owned(), presented, at }).is_err() {
@@ -146,8 +151,14 @@ impl Acceptor {
         let (ready, connections) = mpsc::channel(max_connections);
         let (reporter, refused) = RefusalReporter::new();
         let permits = ConnectionPermits::new(limits);
-        let shared =
-            Arc::new(Shared { tls: TlsAcceptor::from(tls), trust, limits, permits, ready, reporter: reporter.clone() });
+        let shared = Arc::new(AcceptorState {
+            tls: TlsAcceptor::from(tls),
+            trust,
+            limits,
+            permits,
+            ready,
+            reporter: reporter.clone(),
+        });
         let serve = move |socket, remote| Arc::clone(&shared).serve(socket, remote);
         let task = tokio::spawn(accept_loop(listener, limits, reporter, shutdown, serve));
         (Self { connections, task }, refused)
@@ -273,7 +284,7 @@ impl Drop for ConnectionPermit {
 }
 
 /// What the accepting task and the handshakes share.
-struct Shared {
+struct AcceptorState {
     tls: TlsAcceptor,
     trust: SharedTrust,
     limits: AcceptorLimits,
@@ -282,7 +293,7 @@ struct Shared {
     reporter: RefusalReporter,
 }
 
-impl Shared {
+impl AcceptorState {
     /// Makes an authenticated connection of a socket, or reports why this failed.
     async fn serve(self: Arc<Self>, socket: TcpStream, remote: SocketAddr) {
         let mut refused = None;
@@ -302,7 +313,7 @@ impl Shared {
         socket: TcpStream,
         remote: SocketAddr,
         refused: &mut Option<TcpStream>,
-    ) -> Result<Connection, (&'static str, Option<Box<Presented>>)> {
+    ) -> Result<Connection, (&'static str, Option<Box<PresentedCertificate>>)> {
         crate::socket::avoid_delays(&socket).map_err(|_| ("closed", None))?;
         let timeout = Duration::from_millis(self.limits.handshake_timeout_ms);
         let accepting = async {

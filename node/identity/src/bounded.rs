@@ -14,13 +14,13 @@ use crate::verifier::server_of;
 
 /// A connection that fails as soon as the remote side's certificate is no longer valid. Otherwise only the remote side would decide how
 /// long it lasts.
-pub struct Bounded<S> {
+pub struct ExpiringConnection<S> {
     stream: TlsStream<S>,
     end: Pin<Box<dyn Future<Output = RefusedCertificate> + Send>>,
     ended: Option<RefusedCertificate>,
 }
 
-impl<S> Bounded<S> {
+impl<S> ExpiringConnection<S> {
     /// `trust` is that of the handshake.
     ///
     /// # Errors
@@ -50,20 +50,20 @@ impl<S> Bounded<S> {
     }
 }
 
-impl<S> std::fmt::Debug for Bounded<S> {
+impl<S> std::fmt::Debug for ExpiringConnection<S> {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_struct("Bounded").field("ended", &self.ended).finish_non_exhaustive()
     }
 }
 
-impl<S: AsyncRead + AsyncWrite + Unpin> AsyncRead for Bounded<S> {
+impl<S: AsyncRead + AsyncWrite + Unpin> AsyncRead for ExpiringConnection<S> {
     fn poll_read(mut self: Pin<&mut Self>, cx: &mut Context<'_>, buf: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
         self.ensure_valid(cx)?;
         Pin::new(&mut self.stream).poll_read(cx, buf)
     }
 }
 
-impl<S: AsyncRead + AsyncWrite + Unpin> AsyncWrite for Bounded<S> {
+impl<S: AsyncRead + AsyncWrite + Unpin> AsyncWrite for ExpiringConnection<S> {
     fn poll_write(mut self: Pin<&mut Self>, cx: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
         Pin::new(&mut self.stream).poll_write(cx, bytes)
     }

@@ -18,7 +18,7 @@ pub use crate::connect_error::ConnectError;
 
 use crate::anchors::SharedTrust;
 use crate::connect_error::is_no_node;
-use crate::first_failure::{FirstFailure, Watched};
+use crate::first_failure::{ErrorKeepingStream, FirstFailure};
 use crate::handshake;
 use crate::proxy::{Proxy, ProxyProblem, host_of};
 use crate::shared::SharedCredentials;
@@ -164,7 +164,7 @@ impl std::fmt::Debug for MemberConnector {
 }
 
 impl tower::Service<http::Uri> for MemberConnector {
-    type Response = TokioIo<Watched<TlsStream<TcpStream>>>;
+    type Response = TokioIo<ErrorKeepingStream<TlsStream<TcpStream>>>;
     type Error = io::Error;
     type Future = Pin<Box<dyn Future<Output = io::Result<Self::Response>> + Send>>;
 

@@ -220,7 +220,7 @@ mod tests {
     fn a_node_finds_certificates_that_others_would_refuse() {
         let (fr, de) = (authority("FR", "fr.comity.example"), authority("DE", "de.comity.example"));
         let trust = SharedTrust::new(TrustStore::new(&[fr.anchors(), de.anchors()]).unwrap());
-        let read = |issued: crate::pki::Issued| {
+        let read = |issued: crate::pki::IssuedCertificate| {
             Credentials::from_pem(issued.chain_pem.as_bytes(), issued.key_pem.as_bytes()).unwrap()
         };
         let of = |authority: &Authority, role| read(authority.issue(role, "paris-1", now(), days(7)).unwrap());

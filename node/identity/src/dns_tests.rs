@@ -10,13 +10,13 @@ fn at(days: i64) -> Timestamp {
     Timestamp::from_micros(now().as_micros() + days * 86_400_000_000).unwrap()
 }
 
-fn load(issued: &crate::pki::Issued) -> Result<DnsCredentials, CredentialsError> {
+fn load(issued: &crate::pki::IssuedCertificate) -> Result<DnsCredentials, CredentialsError> {
     let dir = tempfile::tempdir().unwrap();
     let paths = issued.save(dir.path(), false).unwrap();
     DnsCredentials::load(&paths.chain, &paths.key)
 }
 
-fn dns(authority: &Authority, names: &[&str]) -> crate::pki::Issued {
+fn dns(authority: &Authority, names: &[&str]) -> crate::pki::IssuedCertificate {
     let names: Vec<DnsName> = names.iter().map(|name| name.parse().unwrap()).collect();
     authority.issue_with_dns_names("paris-1", &names, now(), days(7)).unwrap()
 }
@@ -80,7 +80,7 @@ fn a_server_certificate_has_its_names_and_cannot_dial() {
 fn certificates_that_standard_clients_would_refuse_are_found() {
     let (fr, de) = (authority("FR", "fr.comity.example"), authority("DE", "de.comity.example"));
     let trust = SharedTrust::new(TrustStore::new(&[fr.anchors(), de.anchors()]).unwrap());
-    let check = |issued: &crate::pki::Issued| load(issued).unwrap().verify(&trust, fr.member(), now());
+    let check = |issued: &crate::pki::IssuedCertificate| load(issued).unwrap().verify(&trust, fr.member(), now());
     assert!(matches!(
         check(&dns(&de, &["a.example"])),
         Err(ChainError::Refused(RefusedCertificate::WrongMember { .. }))

@@ -32,9 +32,9 @@ impl FirstFailure {
     }
 
     /// Forgets the error of the connection before.
-    pub(crate) fn watch<S>(&self, stream: S) -> Watched<S> {
+    pub(crate) fn watch<S>(&self, stream: S) -> ErrorKeepingStream<S> {
         *self.lock() = None;
-        Watched { stream, first_failure: self.clone() }
+        ErrorKeepingStream { stream, first_failure: self.clone() }
     }
 
     fn lock(&self) -> std::sync::MutexGuard<'_, Option<rustls::Error>> {
@@ -44,12 +44,12 @@ impl FirstFailure {
 
 /// A stream that stores its first TLS error.
 #[derive(Debug)]
-pub struct Watched<S> {
+pub struct ErrorKeepingStream<S> {
     stream: S,
     first_failure: FirstFailure,
 }
 
-impl<S: AsyncRead + Unpin> AsyncRead for Watched<S> {
+impl<S: AsyncRead + Unpin> AsyncRead for ErrorKeepingStream<S> {
     fn poll_read(mut self: Pin<&mut Self>, cx: &mut Context<'_>, buf: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
         let read = Pin::new(&mut self.stream).poll_read(cx, buf);
         if let Poll::Ready(Err(error)) = &read
@@ -61,7 +61,7 @@ impl<S: AsyncRead + Unpin> AsyncRead for Watched<S> {
     }
 }
 
-impl<S: AsyncWrite + Unpin> AsyncWrite for Watched<S> {
+impl<S: AsyncWrite + Unpin> AsyncWrite for ErrorKeepingStream<S> {
     fn poll_write(mut self: Pin<&mut Self>, cx: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
         Pin::new(&mut self.stream).poll_write(cx, bytes)
     }

@@ -47,7 +47,7 @@ mod socket;
 
 pub use acceptor::{Acceptor, AcceptorLimits, Connection, ConnectionPermit, RefusedHandshake, RefusedHandshakes};
 pub use anchors::{InvalidTrust, MemberAnchors, SharedTrust, TrustStore};
-pub use bounded::Bounded;
+pub use bounded::ExpiringConnection;
 pub use causes::{causes, root_cause, with_causes};
 pub use chain::ChainError;
 pub use connector::{ConnectError, ConnectorLimits, MemberConnector};
@@ -60,9 +60,9 @@ pub use explain::{
 pub use first_failure::FirstFailure;
 pub use passphrase::Passphrase;
 pub use peer::Peer;
-pub use pki::{Authority, Issued, PkiError};
+pub use pki::{Authority, IssuedCertificate, PkiError};
 pub use proxy::{InvalidProxy, Proxy, ProxyProblem};
-pub use refusal::{Presented, RefusedCertificate};
+pub use refusal::{PresentedCertificate, RefusedCertificate};
 pub use shared::{SharedCredentials, SharedDnsCredentials};
 pub use signing_key::{SigningKeyError, SigningKeyFile};
 pub use verifier::{Expectation, ExpectedMembers, MemberVerifier};

@@ -33,7 +33,7 @@ use crate::passphrase::{self, Passphrase};
 pub use self::console::{CONSOLE_AUTHORITY_FILE, is_console_authority_for};
 pub use self::error::{MAX_DNS_NAMES, PkiError};
 pub use self::info::{BACKDATE_SECONDS, CertificateInfo};
-pub use self::issued::{Issued, IssuedPaths};
+pub use self::issued::{IssuedCertificate, IssuedPaths};
 pub use self::profile::file_stem;
 pub use self::request::{ReceivedRequest, Request};
 pub use crate::key_file::{write_private, write_public};
@@ -223,7 +223,13 @@ impl Authority {
     ///
     /// # Errors
     /// The name is invalid, the certificate would be valid for longer than its authority, or there are no random bytes.
-    pub fn issue(&self, role: Role, name: &str, now: Timestamp, valid: Duration) -> Result<Issued, PkiError> {
+    pub fn issue(
+        &self,
+        role: Role,
+        name: &str,
+        now: Timestamp,
+        valid: Duration,
+    ) -> Result<IssuedCertificate, PkiError> {
         let id = SpiffeId::new(self.trust_domain.clone(), role, name)?;
         self.with_new_key(id, &[], now, valid)
     }
@@ -239,7 +245,7 @@ impl Authority {
         dns: &[DnsName],
         now: Timestamp,
         valid: Duration,
-    ) -> Result<Issued, PkiError> {
+    ) -> Result<IssuedCertificate, PkiError> {
         if dns.is_empty() {
             return Err(PkiError::DnsNames);
         }
@@ -247,11 +253,17 @@ impl Authority {
         self.with_new_key(id, dns, now, valid)
     }
 
-    fn with_new_key(&self, id: SpiffeId, dns: &[DnsName], now: Timestamp, valid: Duration) -> Result<Issued, PkiError> {
+    fn with_new_key(
+        &self,
+        id: SpiffeId,
+        dns: &[DnsName],
+        now: Timestamp,
+        valid: Duration,
+    ) -> Result<IssuedCertificate, PkiError> {
         let key = KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256)?;
         let chain_pem = self.certify(&id, dns, &key.subject_public_key_info(), now, valid)?;
         let (file_stem, key_pem) = (file_stem(&id, dns), Zeroizing::new(key.serialize_pem()));
-        Ok(Issued { id, not_after: after(now, valid)?, chain_pem, key_pem, file_stem })
+        Ok(IssuedCertificate { id, not_after: after(now, valid)?, chain_pem, key_pem, file_stem })
     }
 
     /// Makes a certificate in PEM for a key that its holder made. `public_key` is a SubjectPublicKeyInfo in DER.

@@ -53,7 +53,7 @@ pub enum RefusedCertificate {
     #[error(
         "the certificate, or the intermediate that issued it, was revoked: its holder needs a new one, with a new key"
     )]
-    Revoked(Box<Presented>),
+    Revoked(Box<PresentedCertificate>),
     #[error("the certificate is not valid before {not_before}: check the clocks on both sides")]
     NotYetValid { not_before: Timestamp },
     #[error("{id} belongs to {actual}, and only {expected} is admitted here: check the address and the certificate")]
@@ -64,7 +64,7 @@ pub enum RefusedCertificate {
 
 /// A certificate that a trusted authority has issued. Whoever showed it may not hold its key.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Presented {
+pub struct PresentedCertificate {
     /// `None` for a smart card.
     pub id: Option<SpiffeId>,
     pub certificate: LoggedCertificate,
@@ -72,7 +72,7 @@ pub struct Presented {
 
 impl RefusedCertificate {
     pub(crate) fn revoked(id: &SpiffeId, certificate: &LoggedCertificate) -> Self {
-        Self::Revoked(Box::new(Presented { id: Some(id.clone()), certificate: certificate.clone() }))
+        Self::Revoked(Box::new(PresentedCertificate { id: Some(id.clone()), certificate: certificate.clone() }))
     }
 
     /// A short name of the reason that never changes, for access records and metrics.

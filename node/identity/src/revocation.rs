@@ -18,7 +18,7 @@ pub use error::InvalidCrl;
 pub use file::CrlFile;
 pub use ids::{CertificateId, CrlNumber, IssuerId, ListId, Scope, Serial};
 pub use list::RevocationList;
-pub use store::{Added, Removals, RevocationStore};
+pub use store::{AddedList, Removals, RevocationStore};
 
 #[cfg(test)]
 mod tests;

@@ -14,14 +14,14 @@ use crate::dns::DnsCredentials;
 
 /// The certificate and key in use. Clones share it. When it is replaced, all later handshakes use the new one. Open connections are not
 /// affected.
-pub struct Shared<C>(Arc<ArcSwap<C>>);
+pub struct Replaceable<C>(Arc<ArcSwap<C>>);
 
 /// The certificate of a node or person.
-pub type SharedCredentials = Shared<Credentials>;
+pub type SharedCredentials = Replaceable<Credentials>;
 /// The certificate with DNS names.
-pub type SharedDnsCredentials = Shared<DnsCredentials>;
+pub type SharedDnsCredentials = Replaceable<DnsCredentials>;
 
-impl<C> Shared<C> {
+impl<C> Replaceable<C> {
     pub fn new(shown: C) -> Self {
         Self(Arc::new(ArcSwap::from_pointee(shown)))
     }
@@ -37,13 +37,13 @@ impl<C> Shared<C> {
     }
 }
 
-impl<C> Clone for Shared<C> {
+impl<C> Clone for Replaceable<C> {
     fn clone(&self) -> Self {
         Self(Arc::clone(&self.0))
     }
 }
 
-impl<C: fmt::Debug> fmt::Debug for Shared<C> {
+impl<C: fmt::Debug> fmt::Debug for Replaceable<C> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_tuple("Shared").field(&self.load()).finish()
     }

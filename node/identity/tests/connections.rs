@@ -11,9 +11,9 @@ use comity_identity::pki::{AUTHORITY_VALID_DAYS, Authority, CertificateInfo, day
 use comity_identity::revocation::{Removals, RevocationStore, Serial};
 use comity_identity::tls::{crypto_provider, operator_config, server_config};
 use comity_identity::{
-    Acceptor, AcceptorLimits, Bounded, Connection, ConnectorLimits, Credentials, DnsCredentials, Expectation, Issued,
-    MemberConnector, MemberVerifier, RefusedCertificate, RefusedHandshakes, SharedTrust, TrustStore, explain_tls_error,
-    refused_certificate,
+    Acceptor, AcceptorLimits, Connection, ConnectorLimits, Credentials, DnsCredentials, Expectation,
+    ExpiringConnection, IssuedCertificate, MemberConnector, MemberVerifier, RefusedCertificate, RefusedHandshakes,
+    SharedTrust, TrustStore, explain_tls_error, refused_certificate,
 };
 use comity_system::now;
 use comity_testkit::PATIENCE;
@@ -59,7 +59,7 @@ fn odd_certificate(authority: &Authority, change: impl FnOnce(&mut CertificatePa
     }
 }
 
-fn identity_of(issued: &Issued) -> ClientIdentity {
+fn identity_of(issued: &IssuedCertificate) -> ClientIdentity {
     ClientIdentity {
         chain: vec![issued.leaf_der().unwrap().into()],
         key: PrivateKeyDer::from_pem_slice(issued.key_pem.as_bytes()).unwrap(),
@@ -233,7 +233,7 @@ async fn a_connection_ends_with_the_certificate_of_the_node_that_was_dialled() {
     let shown = Credentials::from_pem(issued.chain_pem.as_bytes(), issued.key_pem.as_bytes()).unwrap();
     let mut listener = federation.listen_as(&shown, Expectation::peers(), AcceptorLimits::default()).await;
     let (client, connection) = tokio::join!(dial(&federation, listener.address), listener.next());
-    let mut client = Bounded::new(client, &federation.trust).unwrap();
+    let mut client = ExpiringConnection::new(client, &federation.trust).unwrap();
 
     // FR's side keeps the connection open, and says nothing.
     let ended = tokio::time::timeout(PATIENCE, client.read_u8()).await.unwrap().unwrap_err();
@@ -250,7 +250,7 @@ async fn a_revocation_ends_a_connection_to_that_node_and_refuses_new_ones_in_bot
     let shown = Credentials::from_pem(issued.chain_pem.as_bytes(), issued.key_pem.as_bytes()).unwrap();
     let mut listener = federation.listen_as(&shown, Expectation::peers(), AcceptorLimits::default()).await;
     let (client, connection) = tokio::join!(dial(&federation, listener.address), listener.next());
-    let mut client = Bounded::new(client, &federation.trust).unwrap();
+    let mut client = ExpiringConnection::new(client, &federation.trust).unwrap();
     let reading = tokio::spawn(async move { client.read_u8().await });
 
     let data = tempfile::tempdir().unwrap();

@@ -7,7 +7,7 @@ use comity_identity::SharedTrust;
 use comity_identity::browser::{
     CardFileError, CardFiles, CardListNumbers, CardTrust, PortCertificate, PortCertificateError,
 };
-use comity_identity::shared::Shared;
+use comity_identity::shared::Replaceable;
 use comity_system::now;
 
 use crate::config::{Config, Console};
@@ -17,7 +17,7 @@ use crate::console::console_port::refused_cards::RefusedCards;
 #[derive(Debug, Clone)]
 pub(crate) struct ConsoleFiles {
     pub(crate) settings: Console,
-    pub(crate) certificate: Shared<PortCertificate>,
+    pub(crate) certificate: Replaceable<PortCertificate>,
     pub(crate) emblem: Emblem,
     /// `None` if people have no smart cards.
     pub(crate) cards: Option<SharedCards>,
@@ -25,7 +25,7 @@ pub(crate) struct ConsoleFiles {
 }
 
 /// A wrong file disables the cards, and nothing else.
-pub(crate) type SharedCards = Shared<Result<CardTrust, CardFileError>>;
+pub(crate) type SharedCards = Replaceable<Result<CardTrust, CardFileError>>;
 
 #[derive(Debug, thiserror::Error)]
 pub enum ConsoleFileError {
@@ -40,9 +40,9 @@ impl ConsoleFiles {
     pub(crate) fn load(config: &Config) -> Result<Option<Self>, ConsoleFileError> {
         let Some(settings) = config.console.clone() else { return Ok(None) };
         Ok(Some(Self {
-            certificate: Shared::new(certificate(&settings)?),
+            certificate: Replaceable::new(certificate(&settings)?),
             emblem: read_emblem(settings.emblem.as_deref()).map_err(ConsoleFileError::Emblem)?,
-            cards: (!settings.card_roots.is_empty()).then(|| Shared::new(current_cards(&settings, config))),
+            cards: (!settings.card_roots.is_empty()).then(|| Replaceable::new(current_cards(&settings, config))),
             refused_cards: RefusedCards::default(),
             settings,
         }))

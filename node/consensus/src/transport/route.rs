@@ -10,7 +10,7 @@ use std::task::{Context, Poll};
 use std::time::Duration;
 
 use comity_core::MemberId;
-use comity_identity::{Bounded, ConnectError, MemberConnector, SharedTrust, explain_tls_error, root_cause};
+use comity_identity::{ConnectError, ExpiringConnection, MemberConnector, SharedTrust, explain_tls_error, root_cause};
 use comity_proto::v1;
 use comity_proto::v1::line_service_client::LineServiceClient;
 use futures::{StreamExt as _, TryStreamExt as _};
@@ -103,7 +103,7 @@ impl Route {
         let unreached = match self.connector.connect(&address).await {
             Ok(stream) => {
                 self.attempts().unreached_since = None;
-                return Ok(Box::new(Bounded::new(stream, &self.trust)?));
+                return Ok(Box::new(ExpiringConnection::new(stream, &self.trust)?));
             }
             Err(error) if ConnectError::is_unreached(&error) => error,
             Err(error) => return Err(error),
@@ -174,7 +174,7 @@ impl Route {
             }
             route.note(None);
         });
-        let secured = Bounded::new(self.connector.connect_over(near, address).await?, &self.trust)?;
+        let secured = ExpiringConnection::new(self.connector.connect_over(near, address).await?, &self.trust)?;
         tracing::info!(to = %self.member, through = %member, "a node that is not reached directly is reached through another");
         Ok(Box::new(secured))
     }

@@ -14,7 +14,7 @@ use x509_parser::x509::AlgorithmIdentifier;
 use crate::browser::card_fault::{CardFault, Cause};
 use crate::certificate;
 use crate::public_key::ensure_usable;
-use crate::revocation::chain::Signed;
+use crate::revocation::chain::SignedObject;
 use crate::revocation::coverage::DistributionPoint;
 use crate::revocation::{IssuerId, Serial};
 use crate::x500_name::X500Name;
@@ -179,7 +179,7 @@ fn with_further_roots(authorities: &[CardAuthority]) -> Option<Vec<BTreeSet<X500
 }
 
 fn signers(certificate: &X509Certificate<'_>, authorities: &[CardAuthority]) -> Vec<usize> {
-    let signed = Signed::certificate(certificate);
+    let signed = SignedObject::certificate(certificate);
     let places = authorities.iter().enumerate();
     places.filter(|(_, it)| signed.is_by_key(&it.name, &it.key)).map(|(place, _)| place).collect()
 }

@@ -23,7 +23,7 @@ use crate::certificate;
 use crate::credentials::{CredentialsError, load_pair};
 use crate::dns::DnsName;
 use crate::provider::crypto_provider;
-use crate::shared::Shared;
+use crate::shared::Replaceable;
 use crate::tls::TlsSetupError;
 
 /// The certificate that the port shows, from any authority that the ministry's browsers trust. The key is never printed.
@@ -82,7 +82,7 @@ impl fmt::Debug for PortCertificate {
     }
 }
 
-impl ResolvesServerCert for Shared<PortCertificate> {
+impl ResolvesServerCert for Replaceable<PortCertificate> {
     fn resolve(&self, _hello: ClientHello<'_>) -> Option<Arc<CertifiedKey>> {
         Some(Arc::clone(&self.load().key))
     }
@@ -92,7 +92,7 @@ impl ResolvesServerCert for Shared<PortCertificate> {
 ///
 /// # Errors
 /// The provider does not support TLS 1.3.
-pub fn port_config(shown: Shared<PortCertificate>) -> Result<Arc<ServerConfig>, TlsSetupError> {
+pub fn port_config(shown: Replaceable<PortCertificate>) -> Result<Arc<ServerConfig>, TlsSetupError> {
     let provider = crypto_provider();
     let verifier = Arc::new(KeyPossession(provider.signature_verification_algorithms));
     let mut config = ServerConfig::builder_with_provider(provider)

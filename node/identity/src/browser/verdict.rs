@@ -7,7 +7,7 @@ use comity_core::{MemberId, SpiffeId, Timestamp};
 
 use crate::browser::card_fault::CardFault;
 use crate::peer::Peer;
-use crate::refusal::{Presented, RefusedCertificate};
+use crate::refusal::{PresentedCertificate, RefusedCertificate};
 use crate::revocation::CertificateId;
 
 /// A person of this member.
@@ -29,12 +29,12 @@ pub enum RefusedBrowser {
     NotAPerson,
     Expired,
     NotYetValid,
-    Revoked(Box<Presented>),
-    CardExpired(Box<Presented>),
+    Revoked(Box<PresentedCertificate>),
+    CardExpired(Box<PresentedCertificate>),
     /// `presented` is `None` unless an authority under the cards' roots has issued it.
     CardFault {
         fault: Box<CardFault>,
-        presented: Option<Box<Presented>>,
+        presented: Option<Box<PresentedCertificate>>,
     },
     /// Its key is not pinned, or pinning is off.
     CardNotPinned {
@@ -76,7 +76,7 @@ impl RefusedBrowser {
     }
 
     /// What the access log names, if a trusted authority has issued it.
-    pub fn presented(&self) -> Option<Box<Presented>> {
+    pub fn presented(&self) -> Option<Box<PresentedCertificate>> {
         match self {
             Self::Revoked(presented) | Self::CardExpired(presented) => Some(presented.clone()),
             Self::CardFault { presented, .. } => presented.clone(),
@@ -111,7 +111,7 @@ impl Card {
         BrowserPeer { peer, not_before: self.logged.issued }
     }
 
-    pub(super) fn presented(&self) -> Box<Presented> {
-        Box::new(Presented { id: None, certificate: self.logged.clone() })
+    pub(super) fn presented(&self) -> Box<PresentedCertificate> {
+        Box::new(PresentedCertificate { id: None, certificate: self.logged.clone() })
     }
 }

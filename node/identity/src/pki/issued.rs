@@ -10,7 +10,7 @@ use zeroize::Zeroizing;
 use crate::key_file::{KeyFileError, write_private, write_public};
 
 /// A new certificate with its private key.
-pub struct Issued {
+pub struct IssuedCertificate {
     pub id: SpiffeId,
     /// The end of its validity.
     pub not_after: Timestamp,
@@ -22,7 +22,7 @@ pub struct Issued {
     pub file_stem: String,
 }
 
-/// The files that [`Issued::save`] wrote.
+/// The files that [`IssuedCertificate::save`] wrote.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct IssuedPaths {
     /// Such as `ROLE-NAME.pem`.
@@ -31,7 +31,7 @@ pub struct IssuedPaths {
     pub key: PathBuf,
 }
 
-impl Issued {
+impl IssuedCertificate {
     /// Writes the certificate (`.pem`) and the key (`.key`, mode 0600) into a folder. Their names begin with [`Self::file_stem`].
     ///
     /// # Errors
@@ -53,7 +53,7 @@ impl Issued {
     }
 }
 
-impl std::fmt::Debug for Issued {
+impl std::fmt::Debug for IssuedCertificate {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_struct("Issued").field("id", &self.id).field("not_after", &self.not_after).finish_non_exhaustive()
     }

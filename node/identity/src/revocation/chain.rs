@@ -31,7 +31,8 @@ pub(crate) fn find<'a>(
     others.sort_by_key(|other| Reverse(other.certificate.validity().not_after.timestamp()));
     let mut chain: Vec<Signer<'a>> = Vec::new();
     while chain.len() <= INTERMEDIATES_MAX {
-        let signed = chain.last().map_or_else(|| Signed::list(list), |last| Signed::certificate(&last.certificate));
+        let signed =
+            chain.last().map_or_else(|| SignedObject::list(list), |last| SignedObject::certificate(&last.certificate));
         if let Some(root) = roots.iter().find(|root| signed.is_by(&root.certificate)) {
             chain.push(root.clone());
             return ensure_key_usages(chain);
@@ -56,13 +57,13 @@ fn ensure_key_usages(chain: Vec<Signer<'_>>) -> Result<Vec<Signer<'_>>, InvalidC
 }
 
 /// A list or a certificate, with its signature.
-pub(crate) struct Signed<'a> {
+pub(crate) struct SignedObject<'a> {
     issuer: X500Name,
     message: &'a [u8],
     signature: &'a [u8],
 }
 
-impl<'a> Signed<'a> {
+impl<'a> SignedObject<'a> {
     fn list(list: &'a CertificateRevocationList<'_>) -> Self {
         Self {
             issuer: X500Name::of(list.issuer()),

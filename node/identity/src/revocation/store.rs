@@ -31,7 +31,7 @@ pub enum Removals {
 
 /// A list that is in force now.
 #[derive(Debug, Clone)]
-pub struct Added {
+pub struct AddedList {
     pub list: Arc<RevocationList>,
     /// False if it was in force before.
     pub is_new: bool,
@@ -76,7 +76,7 @@ impl RevocationStore {
         member: Option<MemberId>,
         removals: Removals,
         now: Timestamp,
-    ) -> Result<Vec<Added>, InvalidCrl> {
+    ) -> Result<Vec<AddedList>, InvalidCrl> {
         let trust = self.trust.load();
         let (mut added, mut refusal) = (Vec::new(), InvalidCrl::UnknownIssuer);
         for member in member.map_or_else(|| trust.members(), |member| [member].into()) {
@@ -92,7 +92,7 @@ impl RevocationStore {
     }
 
     /// INVARIANT: the number of an authority's list never goes back.
-    fn replace(&self, list: RevocationList, removals: Removals, now: Timestamp) -> Result<Added, InvalidCrl> {
+    fn replace(&self, list: RevocationList, removals: Removals, now: Timestamp) -> Result<AddedList, InvalidCrl> {
         let _changing = self.written.lock().unwrap_or_else(PoisonError::into_inner);
         let member = list.member;
         if !self.is_current(&list, now) {
@@ -102,7 +102,7 @@ impl RevocationStore {
         match self.get(list.id()) {
             Some(old) if !self.is_newer(&list.number, &old, now) => {
                 if old.number == list.number && old.serials == list.serials {
-                    return Ok(Added { list: old, is_new: false });
+                    return Ok(AddedList { list: old, is_new: false });
                 }
                 let (in_force, made_at) = (old.number.clone(), old.made_at);
                 return Err(InvalidCrl::NotNewer { member, number: list.number, in_force, made_at });
@@ -120,7 +120,7 @@ impl RevocationStore {
             lists.retain(|id, _| !evicted.contains(id));
             lists.insert(list.id(), Arc::clone(&list));
         });
-        Ok(Added { list, is_new: true })
+        Ok(AddedList { list, is_new: true })
     }
 
     /// If the member has too many signers or partitions, lists that no longer matter.

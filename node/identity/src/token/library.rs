@@ -57,7 +57,7 @@ fn answer_parent() -> io::Result<()> {
     let mut opened = None;
     while let Ok((kind, bytes)) = receive(&parent) {
         let answer = match (kind, &opened) {
-            (Kind::Open, None) => Opened::new(&bytes).map(|it| opened = Some(it)).map(|()| Vec::new()),
+            (Kind::Open, None) => TokenSession::new(&bytes).map(|it| opened = Some(it)).map(|()| Vec::new()),
             (Kind::Generate, Some(opened)) => opened.generate(),
             (Kind::Sign, Some(opened)) => opened.sign(&bytes),
             _ => Err(Problem::Request),
@@ -74,12 +74,12 @@ fn answer_parent() -> io::Result<()> {
     Ok(())
 }
 
-struct Opened {
+struct TokenSession {
     session: Session,
     uri: TokenUri,
 }
 
-impl Opened {
+impl TokenSession {
     fn new(request: &[u8]) -> Result<Self, Problem> {
         let (uri, pin) = str::from_utf8(request).ok().and_then(|text| text.split_once('\n')).ok_or(Problem::Request)?;
         let uri: TokenUri = uri.parse().map_err(|_| Problem::Request)?;

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use comity_core::{Role, SpiffeId, sha256};
-use comity_identity::pki::{self, Issued};
+use comity_identity::pki::{self, IssuedCertificate};
 use comity_offline::failure::Failure;
 use p12_keystore::{Certificate, KeyStore, KeyStoreEntry, PrivateKey, PrivateKeyChain};
 use rustls_pki_types::pem::PemObject as _;
@@ -27,7 +27,7 @@ pub(crate) fn certificate_path(folder: &Path, role: Role, name: &str) -> PathBuf
 }
 
 /// Writes the `.p12` file and its certificate. Without a password, a random one is written beside them.
-pub(crate) fn save(folder: &Path, issued: &Issued, password: Option<&str>) -> Result<(), Failure> {
+pub(crate) fn save(folder: &Path, issued: &IssuedCertificate, password: Option<&str>) -> Result<(), Failure> {
     let path = certificate_path(folder, issued.id.role(), issued.id.name());
     let random = random_password()?;
     let key_pem = issued.key_pem.as_bytes();

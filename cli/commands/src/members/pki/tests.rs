@@ -3,7 +3,7 @@ use std::os::unix::fs::{MetadataExt as _, chown, symlink};
 use std::path::{Path, PathBuf};
 
 use comity_core::{Role, Timestamp};
-use comity_identity::pki::{CertificateInfo, Issued, days, write_private, write_public};
+use comity_identity::pki::{CertificateInfo, IssuedCertificate, days, write_private, write_public};
 use comity_identity::revocation::{RevocationList, folder};
 use comity_identity::{Authority, Credentials, DnsCredentials, passphrase};
 use serde_json::Value;
@@ -52,7 +52,7 @@ impl Safe {
     }
 
     /// A certificate for 7 days that was issued some days ago.
-    fn aged(&self, role: Role, name: &str, age_days: i64) -> Issued {
+    fn aged(&self, role: Role, name: &str, age_days: i64) -> IssuedCertificate {
         Authority::load(&self.at("fr")).unwrap().issue(role, name, days_ago(age_days), days(7)).unwrap()
     }
 
@@ -65,7 +65,7 @@ impl Safe {
     }
 
     /// Installs a node with this certificate in keys/, and writes node.toml.
-    fn install(&self, issued: &Issued, more: &str) {
+    fn install(&self, issued: &IssuedCertificate, more: &str) {
         write_public(&self.at("keys/node.pem"), issued.chain_pem.as_bytes(), true).unwrap();
         write_private(&self.at("keys/node.key"), issued.key_pem.as_bytes(), true).unwrap();
         let config = format!("member = 'FR'\n[tls]\ncertificate = 'keys/node.pem'\nkey = 'keys/node.key'\n{more}");
@@ -111,8 +111,9 @@ async fn the_consoles_certificate_is_renewed_unless_another_authority_issued_it(
 #[tokio::test]
 async fn what_is_due_is_renewed_in_all_its_places() {
     let safe = Safe::new().await;
-    let copy =
-        |issued: &Issued| fs::write(safe.at(&format!("fr/{}.pem", issued.file_stem)), &issued.chain_pem).unwrap();
+    let copy = |issued: &IssuedCertificate| {
+        fs::write(safe.at(&format!("fr/{}.pem", issued.file_stem)), &issued.chain_pem).unwrap()
+    };
     safe.aged(Role::Admin, "ops-1", 1).save(&safe.at("fr"), false).unwrap();
     // This person made their own key, and the certificate has expired.
     copy(&safe.aged(Role::Approver, "desk-2", 20));
@@ -263,7 +264,7 @@ async fn signing_keeps_the_key_of_a_request_that_was_made_in_the_keys_folder() {
 async fn a_key_in_the_file_of_its_certificate_is_neither_lost_nor_copied() {
     let safe = Safe::new().await;
     let [node, person] = [(Role::Node, "node-1"), (Role::Admin, "ops-1")].map(|(role, name)| safe.aged(role, name, 5));
-    let both = |issued: &Issued| format!("{}{}", issued.key_pem.as_str(), issued.chain_pem);
+    let both = |issued: &IssuedCertificate| format!("{}{}", issued.key_pem.as_str(), issued.chain_pem);
     fs::write(safe.at("both.pem"), both(&node)).unwrap();
     fs::write(safe.at("node.toml"), "member = 'FR'\n[tls]\ncertificate = 'both.pem'\nkey = 'both.pem'\n").unwrap();
     fs::write(safe.at("fr/admin-ops-1.pem"), both(&person)).unwrap();
