@@ -31,7 +31,7 @@ use comity_core::records::proposal::PublicPart;
 use comity_core::subjects::attack::KnownAttacks;
 use comity_core::values::canonical::Hex32;
 use comity_core::{KnownSync, MemberId, Timestamp};
-use comity_names::{Found, NameSearch};
+use comity_names::{FoundPositions, NameSearch};
 use comity_store::NationalStore;
 
 use crate::boxed::boxed;
@@ -250,7 +250,7 @@ impl AgreedList {
     pub async fn entries_named(&self, search: NameSearch) -> Result<BTreeSet<EntryId>, AppError> {
         let names = self.names().await?;
         let look = tokio::task::spawn_blocking(move || {
-            let Found { fitting, shorter, .. } = names.index.search(&search);
+            let FoundPositions { fitting, shorter, .. } = names.index.search(&search);
             fitting.union(&shorter).filter_map(|at| names.indexed.get(*at)).map(|(entry, _)| entry.id.clone()).collect()
         });
         look.await.map_err(|error| InternalError::Stopped(error.to_string()).into())

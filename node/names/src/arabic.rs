@@ -3,7 +3,7 @@
 use std::sync::LazyLock;
 
 use crate::letters::{ARTICLE, Letters, arabic_byte};
-use crate::sound::{Reading, skeleton, sound};
+use crate::sound::{Pronunciation, skeleton, sound};
 
 /// Each letter's usual Latin spellings. `-` is none.
 #[rustfmt::skip]
@@ -33,7 +33,7 @@ fn forms(letter: u8) -> Option<&'static Forms> {
         let forms = |(_, row): &(char, &'static str)| {
             let spellings: Vec<&str> = row.split(' ').map(|spelling| spelling.trim_matches('-')).collect();
             let mut skeletons: Vec<_> =
-                spellings.iter().map(|it| skeleton(&sound(it.as_bytes(), Reading::English))).collect();
+                spellings.iter().map(|it| skeleton(&sound(it.as_bytes(), Pronunciation::English))).collect();
             skeletons.dedup();
             Forms { spellings, skeletons }
         };

@@ -6,7 +6,7 @@ use crate::dictionary;
 use crate::letters::{Script, tokens};
 use crate::minor_words::OF_ORGANIZATIONS;
 use crate::name::{Class, Name, merged};
-use crate::remarks::{Bracketed, pieces};
+use crate::remarks::{BracketedText, pieces};
 
 /// What stands beside a place in a remark that names nobody.
 const PLACE_WORDS: &str = "branch branches office offices offshore off shore region province city republic state area \
@@ -28,7 +28,7 @@ pub(crate) fn further_names(text: &str, class: Class) -> Vec<String> {
         return Vec::new();
     }
     // A bracket before `and` ends the first of two names.
-    let Bracketed { outside, inside } = Bracketed::of(&text.replace(") AND ", "); ").replace(") and ", "); "));
+    let BracketedText { outside, inside } = BracketedText::of(&text.replace(") AND ", "); ").replace(") and ", "); "));
     // Brackets can have several names, each with a remark, or after a label such as `Russian:`.
     let parts = inside.iter().flat_map(|text| text.split([';', '\n'])).flat_map(|text| text.split(" - "));
     let unlabelled = parts.map(|text| text.rsplit(':').next().unwrap_or(text));

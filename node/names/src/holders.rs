@@ -13,7 +13,7 @@ const CONJUNCTIONS: [&str; 8] = ["&", "+", "and", "or", "und", "et", "и", "c/o"
 const TRADER_WORDS_MAX: usize = 4;
 
 /// A name to look for.
-pub(crate) struct Asked<'a> {
+pub(crate) struct NameQuery<'a> {
     pub(crate) text: Cow<'a, str>,
     /// `None` for all.
     pub(crate) class: Option<Class>,
@@ -25,7 +25,7 @@ pub(crate) struct Asked<'a> {
     pub(crate) is_text: bool,
 }
 
-impl<'a> Asked<'a> {
+impl<'a> NameQuery<'a> {
     /// A name of the customer as a whole.
     pub(crate) fn own(text: &'a str, class: Option<Class>) -> Self {
         Self { text: text.into(), class, is_holder: false, has_kind: true, is_text: false }
@@ -42,7 +42,7 @@ impl<'a> Asked<'a> {
 }
 
 /// Every name but [`Customer::name`].
-pub(crate) fn other_names(customer: &Customer) -> Vec<Asked<'_>> {
+pub(crate) fn other_names(customer: &Customer) -> Vec<NameQuery<'_>> {
     let (name, class) = (customer.name.as_str(), customer.kind.map(Class::of));
     let lines = name.lines().filter(|line| line.len() < name.len());
     // A name with more parts has too many words, and is reported as not checked.
@@ -52,19 +52,19 @@ pub(crate) fn other_names(customer: &Customer) -> Vec<Asked<'_>> {
     let mut names = Vec::new();
     for part in parts.iter().copied() {
         if are_several {
-            names.push(Asked::holder(part, None));
+            names.push(NameQuery::holder(part, None));
         } else if class.is_some_and(|class| class != Class::Person) {
-            names.push(Asked { has_kind: false, ..Asked::own(part, Some(Class::Person)) });
+            names.push(NameQuery { has_kind: false, ..NameQuery::own(part, Some(Class::Person)) });
         }
     }
     let aliases = customer.aliases.iter().filter(|alias| !are_several || !parts.contains(&alias.as_str()));
-    names.extend(aliases.chain(&customer.further_names).map(|alias| Asked::own(alias, class)));
+    names.extend(aliases.chain(&customer.further_names).map(|alias| NameQuery::own(alias, class)));
     if class.is_none_or(|class| class == Class::Person) {
         let former = customer.aliases.iter().chain(&customer.further_names).flat_map(|it| with_given_names(name, it));
-        names.extend(former.map(|text| Asked { text: text.into(), ..Asked::own("", Some(Class::Person)) }));
+        names.extend(former.map(|text| NameQuery { text: text.into(), ..NameQuery::own("", Some(Class::Person)) }));
     }
     if class == Some(Class::Organization) && name.split_whitespace().count() <= TRADER_WORDS_MAX {
-        names.push(Asked::own(name, Some(Class::Person)));
+        names.push(NameQuery::own(name, Some(Class::Person)));
     }
     let within = [name].into_iter().chain(parts.into_iter().filter(|part| *part != name));
     names.extend(within.flat_map(|text| holders_in(text, class)).take(2 * WORDS_MAX));
@@ -94,15 +94,16 @@ pub(crate) fn are_different(a: &str, b: &str) -> bool {
 }
 
 /// The names between separators and conjunctions.
-fn holders_in(text: &str, class: Option<Class>) -> Vec<Asked<'_>> {
+fn holders_in(text: &str, class: Option<Class>) -> Vec<NameQuery<'_>> {
     // `M/V` and `s/o` separate nobody.
     let is_abbreviation = |word: &str| matches!(word.as_bytes(), [_, b'/', _]);
     let has_abbreviation = text.split_whitespace().any(is_abbreviation) && !text.contains([';', '|']);
     let pieces = text.split([';', '/', '|']).filter(|piece| piece.len() < text.len()).map(str::trim);
-    let mut names: Vec<Asked<'_>> = people(text).into_iter().map(|it| Asked::holder(it, Some(Class::Person))).collect();
+    let mut names: Vec<NameQuery<'_>> =
+        people(text).into_iter().map(|it| NameQuery::holder(it, Some(Class::Person))).collect();
     for piece in pieces.filter(|piece| piece.split_whitespace().count() > 1) {
-        names.push(if has_abbreviation { Asked::own(piece, class) } else { Asked::holder(piece, None) });
-        names.extend(people(piece).into_iter().map(|person| Asked::holder(person, Some(Class::Person))));
+        names.push(if has_abbreviation { NameQuery::own(piece, class) } else { NameQuery::holder(piece, None) });
+        names.extend(people(piece).into_iter().map(|person| NameQuery::holder(person, Some(Class::Person))));
     }
     names
 }

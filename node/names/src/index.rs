@@ -14,7 +14,7 @@ use smallvec::SmallVec;
 use crate::arabic;
 use crate::letters::{Letters, Script, Token, may_be_initials};
 use crate::name::{Class, Name, Places, Term};
-use crate::recent::{Recent, SharedRecent};
+use crate::recent::{RecentValues, SharedRecent};
 use crate::sound::{consonants, skeleton};
 use crate::syllables::Readings;
 use crate::table::Table;
@@ -85,7 +85,7 @@ struct Alike {
 
 /// What recent searches have found in one index. Each value holds its word, so that no other gets its address.
 #[derive(Default)]
-pub(crate) struct SearchedWords(Recent<SoughtWord, (Arc<Word>, Arc<[Alike]>), 50_000>);
+pub(crate) struct SearchedWords(RecentValues<SoughtWord, (Arc<Word>, Arc<[Alike]>), 50_000>);
 
 /// The address of an asked word, whether it is joined, and whether it [`needs_deletions`].
 type SoughtWord = (usize, bool, bool);

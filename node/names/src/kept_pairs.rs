@@ -26,14 +26,14 @@ pub struct KeptPairs {
     /// The identity and the number of each list's index. A new index has a higher number than all earlier ones.
     lists: Vec<(Arc<()>, u64)>,
     last_number: u64,
-    records: HashMap<Profile, Searched>,
+    records: HashMap<Profile, RecordPairs>,
     /// How many searches were made so far.
     searches: usize,
 }
 
 /// The pairs of one record.
 #[derive(Default)]
-struct Searched {
+struct RecordPairs {
     /// It was sought in the lists with up to this number.
     up_to: u64,
     /// Each with the number of the other record's list.
@@ -75,7 +75,7 @@ impl KeptPairs {
         let mut read = Vec::from_iter(lists.iter().map(|_| SearchCache::default()));
         let mut words = Default::default();
         for (position, own) in records.enumerate() {
-            let Searched { up_to, pairs } = self.records.entry(own.clone()).or_default();
+            let RecordPairs { up_to, pairs } = self.records.entry(own.clone()).or_default();
             if *up_to == self.last_number {
                 continue;
             }

@@ -59,7 +59,7 @@ pub use self::listed_subject::{ListedSubject, OtherBirths};
 pub use self::pairs::candidates;
 pub use self::prose::{Fit, ProseSearch};
 pub use self::screener::{DEFAULT_MIN_SCORE, Leads, Screener, TEXT_MAX_CHARS, joint_parties};
-pub use self::search::{Found, NameSearch};
+pub use self::search::{FoundPositions, NameSearch};
 pub use self::verdict::{Finding, Hit, Namesake, NotChecked, Reason, Verdict};
 pub use self::word_counts::WordCounts;
 

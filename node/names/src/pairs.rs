@@ -13,7 +13,7 @@ use crate::index::SearchedWords;
 use crate::letters::{Letters, Script, tokens};
 use crate::listed::{NameIndex, Names};
 use crate::name::{Class, Name};
-use crate::recent::Recent;
+use crate::recent::RecentValues;
 use crate::word::Word;
 
 /// The lowest score of two names. Below [`SCORE_AT_ALLOWANCE`] they need a date, a country or a programme in common.
@@ -53,9 +53,9 @@ pub(crate) struct Sought<'a> {
 }
 
 /// The words of one class that were read last, by the first arguments of [`Word::new`].
-type ReadWords = Recent<(Letters, Script, bool), Arc<Word>, KEPT_WORDS_MAX>;
+type ReadWords = RecentValues<(Letters, Script, bool), Arc<Word>, KEPT_WORDS_MAX>;
 /// The names of one index and class that were read last.
-type ReadNames<'a> = Recent<usize, Vec<Form<'a>>, KEPT_NAMES_MAX>;
+type ReadNames<'a> = RecentValues<usize, Vec<Form<'a>>, KEPT_NAMES_MAX>;
 /// What the searches in one index share, for each class.
 pub(crate) type SearchCache<'a> = [(ReadNames<'a>, SearchedWords); 3];
 

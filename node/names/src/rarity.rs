@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::letters::Letters;
-use crate::sound::{Reading, skeleton, sound};
+use crate::sound::{Pronunciation, skeleton, sound};
 
 pub(crate) static OF_PEOPLE: LazyLock<Rarity> = LazyLock::new(|| Rarity::read(include_str!("../counts/people.txt")));
 pub(crate) static OF_ORGANIZATIONS: LazyLock<Rarity> =
@@ -33,7 +33,7 @@ impl Rarity {
                 continue;
             }
             for word in words.split(' ').map(str::as_bytes) {
-                let sound = sound(word, Reading::English);
+                let sound = sound(word, Pronunciation::English);
                 *rarity.by_sound.entry(with_two_vowels(&sound)).or_default() += count;
                 *rarity.by_skeleton.entry(skeleton(&sound)).or_default() += count;
                 rarity.frequent.insert(word.into());

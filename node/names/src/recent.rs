@@ -6,15 +6,15 @@ use std::sync::{Mutex, PoisonError};
 use rustc_hash::{FxBuildHasher, FxHashMap};
 
 /// The values of at most `MAX` recent keys. It forgets all of them when it is full.
-pub(crate) struct Recent<K, V, const MAX: usize>(FxHashMap<K, V>);
+pub(crate) struct RecentValues<K, V, const MAX: usize>(FxHashMap<K, V>);
 
-impl<K, V, const MAX: usize> Default for Recent<K, V, MAX> {
+impl<K, V, const MAX: usize> Default for RecentValues<K, V, MAX> {
     fn default() -> Self {
         Self(FxHashMap::default())
     }
 }
 
-impl<K: Hash + Eq, V, const MAX: usize> Recent<K, V, MAX> {
+impl<K: Hash + Eq, V, const MAX: usize> RecentValues<K, V, MAX> {
     pub(crate) fn get(&self, key: &K) -> Option<&V> {
         self.0.get(key)
     }
@@ -28,7 +28,7 @@ impl<K: Hash + Eq, V, const MAX: usize> Recent<K, V, MAX> {
 }
 
 /// The same for several threads. It has parts of at most `MAX` keys each, so that they seldom wait for each other.
-pub(crate) struct SharedRecent<K, V, const MAX: usize>([Mutex<Recent<K, V, MAX>>; 16]);
+pub(crate) struct SharedRecent<K, V, const MAX: usize>([Mutex<RecentValues<K, V, MAX>>; 16]);
 
 impl<K, V, const MAX: usize> Default for SharedRecent<K, V, MAX> {
     fn default() -> Self {

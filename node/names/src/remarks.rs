@@ -29,7 +29,7 @@ pub(crate) fn names_in(text: &str) -> Vec<String> {
     if !text.contains(' ') {
         return Vec::new();
     }
-    let Bracketed { outside, inside } = Bracketed::of(text);
+    let BracketedText { outside, inside } = BracketedText::of(text);
     let others: Vec<String> = inside.iter().flat_map(|bracketed| pieces(bracketed).into_iter().skip(1)).collect();
     let mut names = pieces(&outside);
     let bracketed_words = inside.iter().flat_map(|bracketed| bracketed.split_whitespace()).count();
@@ -42,12 +42,12 @@ pub(crate) fn names_in(text: &str) -> Vec<String> {
 }
 
 /// A text, divided at its outermost brackets. Those within them become ends of lines.
-pub(crate) struct Bracketed {
+pub(crate) struct BracketedText {
     pub(crate) outside: String,
     pub(crate) inside: Vec<String>,
 }
 
-impl Bracketed {
+impl BracketedText {
     pub(crate) fn of(text: &str) -> Self {
         let mut outside = String::new();
         let mut inside: Vec<String> = Vec::new();

@@ -11,7 +11,7 @@ use crate::customer::Customer;
 use crate::evidence::{Evidence, NameMatch, SAME_BIRTH_DAY, Whose};
 use crate::garbled::{is_garbled, is_unreadable};
 use crate::glued::TextLetters;
-use crate::holders::{self, Asked};
+use crate::holders::{self, NameQuery};
 use crate::inside::{SHORT_TEXT_WORDS, Sort, TEXT_LETTERS_MIN};
 use crate::letters::{Script, Token, tokens};
 use crate::listed::{NameIndex, Place, may_be_of_person};
@@ -71,7 +71,7 @@ impl Screener {
 
 /// Each party of a name such as `Hans & Grete Vollmer`. Empty if it names one.
 pub fn joint_parties(customer: &Customer) -> Vec<String> {
-    let is_party = |it: &Asked<'_>| match it.class {
+    let is_party = |it: &NameQuery<'_>| match it.class {
         Some(class) => customer.kind.is_none_or(|kind| Class::of(kind) == class) && may_be_of_person(&it.text),
         None => true,
     };
@@ -97,16 +97,17 @@ impl NameIndex {
             self.find_number(&code, false, &mut found);
         }
         let least = min_score.min(DEFAULT_MIN_SCORE).saturating_sub_signed(SAME_BIRTH_DAY).max(1);
-        let whole = Asked { is_text: customer.is_text, ..Asked::own(&customer.name, customer.kind.map(Class::of)) };
+        let whole =
+            NameQuery { is_text: customer.is_text, ..NameQuery::own(&customer.name, customer.kind.map(Class::of)) };
         for text in [&customer.name].into_iter().chain(&customer.aliases).chain(&customer.further_names) {
             let text = text.char_indices().nth(TEXT_MAX_CHARS).map_or(text.as_str(), |(end, _)| text.split_at(end).0);
             codes::in_text(text).iter().for_each(|code| self.find_number(code, false, &mut found));
-            self.find_inside(&Asked { text: text.into(), ..whole }, least, &mut found);
+            self.find_inside(&NameQuery { text: text.into(), ..whole }, least, &mut found);
             self.find_glued(text, &mut found);
             if let Some(parted) = inside::parted_at_digits(text) {
-                let parted = Asked { text: parted.into(), ..whole };
+                let parted = NameQuery { text: parted.into(), ..whole };
                 self.find_inside(&parted, least, &mut found);
-                self.find_text(&Asked { is_text: true, ..parted }, least, &mut found);
+                self.find_text(&NameQuery { is_text: true, ..parted }, least, &mut found);
             }
         }
         if customer.is_text {
@@ -149,7 +150,7 @@ impl NameIndex {
     }
 
     /// Unlike a name, a text may have any words, or none.
-    fn find_text(&self, whole: &Asked<'_>, least: u8, found: &mut BTreeMap<usize, Evidence>) -> Option<NotChecked> {
+    fn find_text(&self, whole: &NameQuery<'_>, least: u8, found: &mut BTreeMap<usize, Evidence>) -> Option<NotChecked> {
         if whole.text.chars().count() > TEXT_MAX_CHARS {
             return Some(NotChecked::TooLong);
         }
@@ -196,7 +197,7 @@ impl NameIndex {
         }
     }
 
-    fn find_inside(&self, asked: &Asked<'_>, least: u8, found: &mut BTreeMap<usize, Evidence>) {
+    fn find_inside(&self, asked: &NameQuery<'_>, least: u8, found: &mut BTreeMap<usize, Evidence>) {
         let text = &*asked.text;
         let class = asked.class;
         let sort = match class {
@@ -230,7 +231,7 @@ impl NameIndex {
         }
     }
 
-    fn find_name(&self, name: &Asked<'_>, least: u8, found: &mut BTreeMap<usize, Evidence>) -> Option<NotChecked> {
+    fn find_name(&self, name: &NameQuery<'_>, least: u8, found: &mut BTreeMap<usize, Evidence>) -> Option<NotChecked> {
         let (text, class) = (&*name.text, name.class);
         if !name.is_text && text.trim().chars().count() > subject::Name::MAX_CHARS {
             return Some(NotChecked::TooLong);

@@ -24,7 +24,7 @@ pub struct NameSearch {
 
 /// The positions of the subjects that a search has found, in ascending order.
 #[derive(Debug, Default)]
-pub struct Found {
+pub struct FoundPositions {
     /// They have the text, the number, or a spelling of each word.
     pub fitting: BTreeSet<usize>,
     /// The text has a whole name of theirs, and other words.
@@ -82,8 +82,8 @@ fn before_date(text: &str) -> Option<&str> {
 
 impl NameIndex {
     /// Searches all names and numbers.
-    pub fn search(&self, search: &NameSearch) -> Found {
-        let mut found = Found::default();
+    pub fn search(&self, search: &NameSearch) -> FoundPositions {
+        let mut found = FoundPositions::default();
         if !search.number.is_empty() {
             found.fitting.extend(self.with_number(&search.number).map(|(subject, _)| subject));
         }
@@ -116,7 +116,7 @@ mod tests {
     use super::*;
 
     /// Searches a person who has this weak alias.
-    fn search(text: &str, name: &str) -> Found {
+    fn search(text: &str, name: &str) -> FoundPositions {
         let names = json!([{"full": "Zyx", "kind": "primary"}, {"full": name, "quality": "weak"}]);
         let numbers = json!([{"kind": "passport", "value": "N 12"}, {"kind": "imo_number", "value": "9074729"}]);
         let mut index = NameIndex::default();

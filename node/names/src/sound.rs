@@ -5,7 +5,7 @@
 use crate::letters::Letters;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Reading {
+pub(crate) enum Pronunciation {
     English,
     French,
     German,
@@ -16,7 +16,7 @@ pub(crate) enum Reading {
     Korean,
 }
 
-impl Reading {
+impl Pronunciation {
     /// Whether it may differ from the English reading. For most words it does not.
     pub(crate) fn may_differ(self, letters: &[u8]) -> bool {
         (0..letters.len()).any(|at| self.own_rule(letters.split_at(at).1, None).is_some())
@@ -39,7 +39,7 @@ pub(crate) fn is_vowel(letter: u8) -> bool {
     matches!(letter, b'a' | b'e' | b'i' | b'o' | b'u')
 }
 
-pub(crate) fn sound(letters: &[u8], reading: Reading) -> Letters {
+pub(crate) fn sound(letters: &[u8], reading: Pronunciation) -> Letters {
     let (mut sound, mut rest) = (Letters::new(), letters);
     while let Some(first) = rest.first() {
         let before = sound.last().copied();

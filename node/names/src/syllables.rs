@@ -22,7 +22,7 @@ enum Language {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct Reading {
+struct SyllableName {
     language: Language,
     family: Syllable,
     given: (Syllable, Option<Syllable>),
@@ -30,7 +30,7 @@ struct Reading {
 
 /// All readings of a name, sorted. A name of another culture has none, and neither have most with a typing error.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Readings(Box<[Reading]>);
+pub(crate) struct Readings(Box<[SyllableName]>);
 
 /// What the syllables say of two names.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -90,7 +90,7 @@ impl Readings {
     }
 }
 
-fn add(family: &Token, given: &[&Token], all: &mut Vec<Reading>) {
+fn add(family: &Token, given: &[&Token], all: &mut Vec<SyllableName>) {
     let letters: usize = given.iter().map(|word| word.letters.len()).sum();
     if letters > GIVEN_NAME_MAX_LETTERS || given.iter().any(|word| word.script != family.script) {
         return;
@@ -102,7 +102,7 @@ fn add(family: &Token, given: &[&Token], all: &mut Vec<Reading>) {
     let mut read = |language, families: &Romanisation, system: &Romanisation| {
         let before = all.len();
         for family in families.syllables(&family.letters).iter().copied() {
-            all.extend(given_names(given, system).into_iter().map(|given| Reading { language, family, given }));
+            all.extend(given_names(given, system).into_iter().map(|given| SyllableName { language, family, given }));
         }
         all.len() > before
     };

@@ -7,7 +7,7 @@ use crate::arabic::{self, Fit};
 use crate::distance::{self, TYPO, one_edit};
 use crate::letters::{ARTICLE, Letters, Script};
 use crate::rarity::Rarity;
-use crate::sound::{Reading, consonant_bits, is_vowel, sound, syllables};
+use crate::sound::{Pronunciation, consonant_bits, is_vowel, sound, syllables};
 
 const SAME_SOUND: f32 = 0.5;
 const JOINED: f32 = 1.0;
@@ -297,23 +297,24 @@ fn readings(letters: &[u8], script: Script, is_korean: bool, is_frequent_syllabl
         // Digits in place of letters: `Sech1n`.
         for alikes in [b"oizeasgtbg", b"olzeasbtbg"].into_iter().filter(|_| letters.len() > digits) {
             let letter = |letter: &u8| *alikes.get(usize::from(letter.wrapping_sub(b'0'))).unwrap_or(letter);
-            add(&letters.iter().map(letter).collect::<Letters>(), Reading::English);
+            add(&letters.iter().map(letter).collect::<Letters>(), Pronunciation::English);
         }
         return sounds;
     }
-    add(letters, Reading::English);
+    add(letters, Pronunciation::English);
     if let Some(american) = american::spelling(letters) {
-        add(&american, Reading::English);
+        add(&american, Pronunciation::English);
     }
     if is_korean {
-        add(letters, Reading::Korean);
+        add(letters, Pronunciation::Korean);
     } else if script == Script::Latin && letters.len() > 2 && !is_frequent_syllable {
-        let others = [Reading::French, Reading::German, Reading::Polish, Reading::Russian].into_iter();
+        let others =
+            [Pronunciation::French, Pronunciation::German, Pronunciation::Polish, Pronunciation::Russian].into_iter();
         others.filter(|reading| reading.may_differ(letters)).for_each(|reading| add(letters, reading));
         if let [b'a' | b'e', b'l', rest @ ..] = letters
             && rest.len() > 3
         {
-            add(rest, Reading::English);
+            add(rest, Pronunciation::English);
         }
     }
     sounds

@@ -8,7 +8,7 @@ use comity_core::list::EntryId;
 use comity_core::official::same_subject::{Candidate, Group, Profile};
 use comity_core::personal_data::holdings::{Ended, Place, Searched};
 use comity_core::subjects::subject::{Slug, SourceRecord};
-use comity_names::{Fit, Found, KeptPairs, NameSearch};
+use comity_names::{Fit, FoundPositions, KeptPairs, NameSearch};
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
@@ -143,7 +143,7 @@ impl OfficialLists {
         let look = tokio::task::spawn_blocking(move || {
             let searched =
                 Vec::from_iter(subjects.lists().into_iter().map(|it| (it.index.search(&sought), it.profiles)));
-            let positions = |of: fn(&Found) -> &BTreeSet<usize>| -> BTreeSet<usize> {
+            let positions = |of: fn(&FoundPositions) -> &BTreeSet<usize>| -> BTreeSet<usize> {
                 let records =
                     searched.iter().flat_map(|(found, all)| of(found).iter().filter_map(|at| *all.get(*at)?));
                 records.filter_map(|profile| subjects.groups.position(profile.record())).collect()
@@ -164,7 +164,7 @@ impl OfficialLists {
         let look = tokio::task::spawn_blocking(move || {
             let (mut all, mut count) = (Vec::new(), 0);
             for list in &subjects.imported {
-                let Found { fitting, shorter, .. } = list.index.search(&sought);
+                let FoundPositions { fitting, shorter, .. } = list.index.search(&sought);
                 let found = fitting.union(&shorter).filter_map(|at| Some((at, list.profiles.get(*at)?)));
                 all.extend(found.map(|(at, profile)| PersonalDataHit {
                     ended: (!profile.is_on_its_list()).then_some(Ended::Delisted),
