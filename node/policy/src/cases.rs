@@ -40,7 +40,7 @@ struct Case {
     shared: bool,
     #[serde(default)]
     onward: bool,
-    expect: Expected,
+    expect: ExpectedRelease,
     #[serde(default)]
     because: Option<BTreeSet<String>>,
 }
@@ -69,7 +69,7 @@ struct Record {
 /// How much of the record a case expects to be released.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
-enum Expected {
+enum ExpectedRelease {
     Nothing,
     Discover,
     Read,
@@ -209,10 +209,10 @@ impl Case {
         let share = self.shared.then_some(Share { until: None, granted: self.onward });
         let found = party.map(|party| policies.level(own, &party, &header, share.as_ref(), at));
         let expected = match self.expect {
-            Expected::Nothing => None,
-            Expected::Discover => Some(ReleaseLevel::Discover),
-            Expected::Read => Some(ReleaseLevel::Read),
-            Expected::ReadSources => Some(ReleaseLevel::ReadSources),
+            ExpectedRelease::Nothing => None,
+            ExpectedRelease::Discover => Some(ReleaseLevel::Discover),
+            ExpectedRelease::Read => Some(ReleaseLevel::Read),
+            ExpectedRelease::ReadSources => Some(ReleaseLevel::ReadSources),
         };
         let expected_because: Option<Vec<String>> = self.because.as_ref().map(|ids| ids.iter().cloned().collect());
         let passed = found.as_ref().is_some_and(|found| {

@@ -15,7 +15,7 @@ pub struct Step {
 
 /// When a change takes effect.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum When {
+pub enum EffectiveTime {
     Now,
     /// A rule ends then.
     At(Timestamp),
@@ -28,7 +28,7 @@ pub enum When {
 pub struct Change {
     /// The instant of the step in which it happens for an active party.
     pub at: Timestamp,
-    pub when: When,
+    pub when: EffectiveTime,
     /// For a gain, what the party would have under the policy in force. For a loss, what it has of that.
     pub before: Option<ReleaseLevel>,
     pub after: Option<ReleaseLevel>,
@@ -72,9 +72,9 @@ pub fn compare(situation: &DeliveryInputs, steps: &[Step]) -> Comparison {
             may_have_now = before;
         }
         let when = match index {
-            _ if !is_active => When::OnReadmission,
-            0 => When::Now,
-            _ => When::At(step.at),
+            _ if !is_active => EffectiveTime::OnReadmission,
+            0 => EffectiveTime::Now,
+            _ => EffectiveTime::At(step.at),
         };
         if after > before && after > may_have_now {
             comparison.cap = Some(Cap(may_have_now));
@@ -106,9 +106,9 @@ pub fn gains_by_share(shared: &DeliveryInputs, permissions: &[(Timestamp, Permis
             continue;
         }
         let when = match (index, shared.status) {
-            (0, PartyStatus::Active) => When::Now,
-            (0, PartyStatus::Suspended | PartyStatus::Expelled) => When::OnReadmission,
-            _ => When::At(at),
+            (0, PartyStatus::Active) => EffectiveTime::Now,
+            (0, PartyStatus::Suspended | PartyStatus::Expelled) => EffectiveTime::OnReadmission,
+            _ => EffectiveTime::At(at),
         };
         gains.push(Change { at, when, before: most_gained, after: delivery.view() });
         most_gained = delivery.view();

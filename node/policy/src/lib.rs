@@ -33,7 +33,7 @@ mod schema;
 mod vocabulary;
 
 pub use cases::{CaseOutcome, Cases};
-pub use comparison::{Change, Comparison, Step, When, compare, gains_by_share};
+pub use comparison::{Change, Comparison, EffectiveTime, Step, compare, gains_by_share};
 pub use decide::{Decision, Level, Policies};
 pub use delivery::{
     Cap, Delivery, DeliveryInputs, HeldCopy, Loss, LostCopy, PartyCopyState, Pauses, Permission, ShareState, deliver,
@@ -41,7 +41,7 @@ pub use delivery::{
 };
 pub use explain::{ActionState, Condition, Conjunct, Explanation, PolicyState, RuleState};
 pub use finding::{Fault, Finding, InvalidPolicy, Note, Place, Problem, Warning};
-pub use local::{Held, decide_local};
+pub use local::{CopyConditions, decide_local};
 pub use partner_policy::PartnerPolicy;
 pub use policy_id::PolicyId;
 pub use probe::Truth;

@@ -8,7 +8,7 @@ use crate::decide::Decision;
 
 /// The conditions under which this member holds a copy of another member's record.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Held {
+pub struct CopyConditions {
     /// Whether the marking names this member, or the copy was released onward to it.
     pub for_us: bool,
     /// The copy must be deleted then. From that instant on, nobody sees it.
@@ -35,7 +35,7 @@ pub fn decide_local(
     clearance: &Clearance,
     action: ReleaseLevel,
     header: &RecordHeader,
-    held: Option<&Held>,
+    held: Option<&CopyConditions>,
     at: Timestamp,
 ) -> Decision {
     let is_own = header.originator == own;
@@ -93,7 +93,8 @@ mod tests {
     fn the_table_of_roles_is_followed() {
         let (de, clearance) = (member("DE"), cleared(Tier::Confidential, &[]));
         let (own, copy) = (header("DE"), header("FR"));
-        let (held, lost) = (Held { for_us: true, until: None }, Held { for_us: false, until: None });
+        let (held, lost) =
+            (CopyConditions { for_us: true, until: None }, CopyConditions { for_us: false, until: None });
         for role in Role::ALL {
             for action in ReleaseLevel::ALL {
                 let ask = |header, held| decide_local(de, role, &clearance, action, header, held, now()).allow;
@@ -116,7 +117,7 @@ mod tests {
     #[test]
     fn nobody_sees_records_above_their_clearance() {
         let de = member("DE");
-        let held = Held { for_us: true, until: None };
+        let held = CopyConditions { for_us: true, until: None };
         for originator in ["DE", "FR"] {
             let mut record = header(originator);
             record.marking.compartments.insert("TIGER".parse().unwrap());
@@ -140,7 +141,7 @@ mod tests {
     fn a_copy_is_shown_only_before_its_end() {
         let (de, copy, clearance) = (member("DE"), header("FR"), cleared(Tier::Secret, &[]));
         let ask = |until| {
-            let held = Held { for_us: true, until: Timestamp::from_micros(until) };
+            let held = CopyConditions { for_us: true, until: Timestamp::from_micros(until) };
             decide_local(de, Role::Operator, &clearance, ReleaseLevel::Read, &copy, Some(&held), now())
         };
         assert_eq!((ask(1_001).allow, ask(1_001).until), (true, Timestamp::from_micros(1_001)));

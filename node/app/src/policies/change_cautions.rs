@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::approvals::approval::CautionCode;
 use comity_core::{MemberId, RecordId, Timestamp};
-use comity_policy::When;
+use comity_policy::EffectiveTime;
 
 /// What the counts of gains and losses do not say.
 #[derive(Debug, Clone, Default)]
@@ -23,11 +23,11 @@ struct Changes {
 }
 
 impl ChangeCautions {
-    pub(crate) fn note(&mut self, when: When, party: MemberId, record: RecordId, is_gain: bool) {
+    pub(crate) fn note(&mut self, when: EffectiveTime, party: MemberId, record: RecordId, is_gain: bool) {
         let at = match when {
-            When::Now => return,
-            When::At(at) => Some(at),
-            When::OnReadmission => None,
+            EffectiveTime::Now => return,
+            EffectiveTime::At(at) => Some(at),
+            EffectiveTime::OnReadmission => None,
         };
         let changes = self.later.entry(at).or_default();
         changes.parties.insert(party);

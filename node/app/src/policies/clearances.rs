@@ -6,7 +6,7 @@ use comity_core::messages::warning::Warning;
 use comity_core::records::clearance::{Clearance, People};
 use comity_core::sharing::release::{RecordHeader, ReleaseLevel};
 use comity_core::{Marking, MemberId, RecordId, Role, SpiffeId, Tier, Timestamp};
-use comity_policy::Held;
+use comity_policy::CopyConditions;
 use comity_store::records::markings::{HiddenMarkings, MarkedVersion};
 
 use crate::boxed::boxed;
@@ -82,7 +82,7 @@ impl Policies {
         person: &SpiffeId,
         view: ReleaseLevel,
         header: &RecordHeader,
-        held: Option<Held>,
+        held: Option<CopyConditions>,
     ) -> bool {
         let clearance = self.clearance(person);
         let now = comity_system::now();

@@ -9,8 +9,8 @@ use comity_core::sharing::release::{Party, PartyStatus, ReleaseLevel};
 use comity_core::sharing::release_preview::ReleasePreview;
 use comity_core::{MemberId, RecordId, SpiffeId};
 use comity_policy::{
-    Cap, CaseOutcome, Cases, Change, Comparison, DeliveryInputs, InvalidPolicy, PartnerPolicy, Policies as PolicySet,
-    When,
+    Cap, CaseOutcome, Cases, Change, Comparison, DeliveryInputs, EffectiveTime, InvalidPolicy, PartnerPolicy,
+    Policies as PolicySet,
 };
 use comity_store::sharing::outbox::DeliveryCandidate;
 
@@ -206,7 +206,7 @@ impl Policies {
             simulation.cautions.note(change.when, party.member, candidate.record, change.is_gain());
         }
         // Released clients say of every loss that it comes with the approval.
-        changes.retain(|change| change.is_gain() || change.when != When::OnReadmission);
+        changes.retain(|change| change.is_gain() || change.when != EffectiveTime::OnReadmission);
         simulation.considered += 1;
         simulation.gained += u64::from(changes.iter().any(Change::is_gain));
         simulation.lost += u64::from(!changes.iter().all(Change::is_gain));

@@ -12,7 +12,7 @@ use comity_core::sharing::share_terms::KnownTerms;
 use self::events::Event;
 use self::world::{Line, Noted, Policy, Sharing, Terms, Version, View, World, now, rule_end};
 use super::DeliveryInputs;
-use crate::comparison::{Comparison, When, compare, gains_by_share};
+use crate::comparison::{Comparison, EffectiveTime, compare, gains_by_share};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Rule {
@@ -257,18 +257,18 @@ fn check_preview(mut without: World, mut with: World, preview: &Comparison) -> R
     let times = match without.line {
         // The node cannot know what the party has. That it gains nothing unseen is checked when it calls.
         Line::AwaySinceRestore(_) => return Ok(()),
-        Line::Open => [When::Now, When::At(rule_end())],
+        Line::Open => [EffectiveTime::Now, EffectiveTime::At(rule_end())],
         Line::Suspended => {
             without = follow(without, Event::Readmit);
             with = follow(with, Event::Readmit);
-            [When::OnReadmission; 2]
+            [EffectiveTime::OnReadmission; 2]
         }
     };
     for change in &preview.changes {
         ensure(change.when == times[usize::from(change.at != now())], Rule::ThePreviewIsTheOutcome)?;
     }
     check_time(now(), held, without.view(), with.view(), preview)?;
-    let still_held = if times[0] == When::Now { with.view() } else { with.view().min(held) };
+    let still_held = if times[0] == EffectiveTime::Now { with.view() } else { with.view().min(held) };
     let [without, with] = [without, with].map(|world| follow(world, Event::RuleEnds).view());
     check_time(rule_end(), still_held, without, with, preview)
 }

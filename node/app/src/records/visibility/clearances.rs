@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use comity_core::records::document::{Document, LinkTarget};
 use comity_core::sharing::release::{RecordHeader, ReleaseLevel};
 use comity_core::{Marking, RecordId, RecordKind, SpiffeId, Timestamp, VersionId};
-use comity_policy::Held;
+use comity_policy::CopyConditions;
 use comity_store::recalls::ReceivedRecall;
 use comity_store::records::StoredRecord;
 use comity_store::records::markings::MarkedVersion;
@@ -25,7 +25,7 @@ impl RecordVisibility {
             tier: self.policies.equivalences.tier(header.originator, &header.marking, copy.received),
             ..header
         };
-        let held = Held { for_us: copy.discover.is_for(self.members.member()), until: copy.discover.until() };
+        let held = CopyConditions { for_us: copy.discover.is_for(self.members.member()), until: copy.discover.until() };
         self.policies.may_see(person, ReleaseLevel::Read, &header, Some(held))
     }
 
