@@ -45,7 +45,7 @@ use comity_core::values::edtf::PartialDate;
 use comity_core::{FieldProblem, KnownSync, MemberId, SpiffeId, Timestamp, Violations};
 use comity_names::KeptPairs;
 use comity_store::NationalStore;
-use comity_store::official::{Change, Import, ImportError, Imported, NewSnapshot, Snapshot, Version};
+use comity_store::official::{Change, Import, ImportError, ImportResult, NewSnapshot, Snapshot, Version};
 use futures::Stream;
 use futures::stream::try_unfold;
 use tokio::sync::Notify;
@@ -219,7 +219,7 @@ impl ListImport {
         published: Option<PartialDate>,
         sources: BTreeMap<String, u64>,
         unread: Option<Unread>,
-    ) -> Result<Imported, AppError> {
+    ) -> Result<ImportResult, AppError> {
         if sent != self.taken {
             let problem = format!("{} designations arrived: the list is truncated, and is not imported", self.taken);
             return Err(Violations::one("sent", FieldProblem::invalid(problem)).into());

@@ -14,7 +14,7 @@ use comity_core::signatures::merkle;
 use comity_core::values::canonical::Hex32;
 use comity_core::{FieldProblem, KnownSync, MemberId, Timestamp, TrustDomain, Violations};
 use comity_store::NationalStore;
-use comity_store::audit::witness::{Conflict, Witnessed, WitnessedLog};
+use comity_store::audit::witness::{Conflict, WitnessAnswer, WitnessedLog};
 use tokio::sync::OwnedMutexGuard;
 
 use crate::boxed::boxed;
@@ -135,11 +135,11 @@ impl Witness {
         let (kept, head) = (note.clone(), note.checkpoint.clone());
         let taken = self.store.witness().offer(member, offered, other_witnesses, kept, comity_system::now()).await;
         match taken.map_err(InternalError::Store)? {
-            Witnessed::Taken { at, is_new } => {
+            WitnessAnswer::Taken { at, is_new } => {
                 let head = TakenHead { member, incarnation, note, at, is_new, consistency, old_size, _guard: guard };
                 Ok(HeadCheckResult::Taken(head))
             }
-            Witnessed::Refused(why, known) => {
+            WitnessAnswer::Refused(why, known) => {
                 if why == WitnessRefusal::WentBack {
                     tracing::warn!(%member, size = head.size, origin = head.origin, "a member's access log offers less than it had come to");
                 }

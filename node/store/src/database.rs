@@ -233,8 +233,8 @@ impl Database {
     /// Begins a transaction that writes. Others wait until it has ended. The caller must not be cancelled: if the transaction is dropped
     /// before its end, its connection is closed.
     #[boxed]
-    pub(crate) async fn begin(&self) -> Result<Writing, StoreError> {
-        let mut writing = Writing { connection: Some(self.writer().await?), database: self.clone() };
+    pub(crate) async fn begin(&self) -> Result<WriteTransaction, StoreError> {
+        let mut writing = WriteTransaction { connection: Some(self.writer().await?), database: self.clone() };
         if self.is_unsynced.load(Ordering::Acquire) {
             self.sync_after_failure(writing.connection()?).await?;
         }
@@ -339,7 +339,7 @@ impl Database {
 
 /// A transaction that writes. If it was not ended, for example because of a panic, its connection is closed.
 #[derive(Debug)]
-pub(crate) struct Writing {
+pub(crate) struct WriteTransaction {
     connection: Option<Connection>,
     database: Database,
 }
@@ -347,7 +347,7 @@ pub(crate) struct Writing {
 /// With PostgreSQL: the name of the note on when a key was last destroyed, while the tables' files may still have it.
 pub(crate) const LAST_DESTRUCTION: &str = "last_destruction";
 
-impl Writing {
+impl WriteTransaction {
     pub(crate) fn connection(&mut self) -> Result<&mut Connection, StoreError> {
         self.connection.as_mut().ok_or(StoreError::Interrupted)
     }
@@ -406,7 +406,7 @@ impl Writing {
     }
 }
 
-impl Drop for Writing {
+impl Drop for WriteTransaction {
     fn drop(&mut self) {
         if let Some(connection) = &mut self.connection {
             connection.discard();

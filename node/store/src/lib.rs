@@ -40,7 +40,7 @@ pub use backup::contents::{Contents, contents};
 pub use backup::dump_scope::DumpScope;
 pub use backup::inspect::{first_damage, inspect};
 pub use backup::libpq::ToolConnection;
-pub use backup::rehearsal::{Rehearsed, rehearse};
+pub use backup::rehearsal::{RehearsalResult, rehearse};
 pub use backup::scratch::{ScratchDatabase, ScratchError};
 pub use backup::snapshot::Snapshot;
 pub use copies::Copies;

@@ -12,7 +12,7 @@ use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::{Slug, SourceRecord};
 
 pub use import::Import;
-pub use types::{Change, ImportError, Imported, LastImport, ListSettings, NewSnapshot, Snapshot, Version};
+pub use types::{Change, ImportError, ImportResult, LastImport, ListSettings, NewSnapshot, Snapshot, Version};
 
 use crate::boxed::boxed;
 use crate::database::Database;

@@ -20,7 +20,7 @@ use comity_proto::v1;
 use comity_store::NationalStore;
 use comity_store::copies::StoredCopy;
 use comity_store::records::{RecordState, StoredRecord};
-use comity_store::sharing::outbox::{Numbered, ReleasedChange};
+use comity_store::sharing::outbox::{NumberedChange, ReleasedChange};
 use comity_testkit::wait_until;
 use comity_tests::freeze::Frozen;
 use comity_tests::initial_data::{InitialData, incident};
@@ -302,7 +302,7 @@ async fn assert_holds_allowed_copies(setup: &Setup, sender: &NationalStore, rece
     };
     let numbered = all_numbered(sender, de).await;
     assert!(numbered.iter().zip(1..).all(|(row, n)| row.number == n), "numbers are not dense");
-    let latest: BTreeMap<RecordId, Numbered> = numbered.into_iter().map(|row| (row.record, row)).collect();
+    let latest: BTreeMap<RecordId, NumberedChange> = numbered.into_iter().map(|row| (row.record, row)).collect();
     assert_eq!(
         receiver.copies().progress(fr).await.unwrap().last_number,
         sender.outbox().last_number(de).await.unwrap()
@@ -362,8 +362,8 @@ async fn receipts_verify(setup: &Setup, sender: &NationalStore) {
     assert_eq!(after, last, "the last number that was given is signed for");
 }
 
-async fn all_numbered(store: &NationalStore, party: MemberId) -> Vec<Numbered> {
-    let mut all: Vec<Numbered> = Vec::new();
+async fn all_numbered(store: &NationalStore, party: MemberId) -> Vec<NumberedChange> {
+    let mut all: Vec<NumberedChange> = Vec::new();
     loop {
         let after = all.last().map_or(0, |row| row.number);
         let rows = store.outbox().released_after(party, after, 1_000).await.unwrap();

@@ -4,7 +4,7 @@ use comity_app::{ImportOptions, ListImport, Node};
 use comity_core::values::canonical::Hex32;
 use comity_core::{FieldProblem, SpiffeId, sha256};
 use comity_proto::v1;
-use comity_store::official::Imported;
+use comity_store::official::ImportResult;
 use tonic::{Status, Streaming};
 
 use crate::convert::{self, parse, parse_optional};
@@ -82,8 +82,8 @@ impl WholeList {
         let sources = self.last.sources.into_iter().map(|source| (source.name, source.rows)).collect();
         let imported = self.import.finish(self.last.sent, published, sources, unread).await.map_err(status::of)?;
         let (snapshot, unchanged) = match imported {
-            Imported::New(snapshot) => (snapshot, false),
-            Imported::Unchanged(snapshot) => (snapshot, true),
+            ImportResult::New(snapshot) => (snapshot, false),
+            ImportResult::Unchanged(snapshot) => (snapshot, true),
         };
         Ok(v1::ImportListResponse { snapshot: Some(convert::snapshot(snapshot)), unchanged })
     }

@@ -13,7 +13,7 @@ use comity_core::values::canonical::{self, Hex32};
 use comity_core::{Marking, RecordId, SpiffeId, Timestamp, VersionId, sha256};
 use comity_dossier::{Change, IssuedDossier, named_entries};
 use comity_store::approvals::Approval;
-use comity_store::approvals::ticks::Ticked;
+use comity_store::approvals::ticks::StoredTick;
 use comity_store::notes::NoteKind;
 use comity_store::records::markings::MarkedVersion;
 use comity_store::restore::restriction_lines::{GivenDossier, Restriction};
@@ -91,7 +91,7 @@ pub struct ChangeView {
     pub change: DossierChange,
     /// The record, if it is new evidence.
     pub evidence: Option<OmittedRecord>,
-    pub told: Option<Ticked>,
+    pub told: Option<StoredTick>,
 }
 
 impl Dossiers {

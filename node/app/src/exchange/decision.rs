@@ -5,7 +5,7 @@ use comity_core::records::document::LinkTarget;
 use comity_core::sharing::no_access::NoAccess;
 use comity_core::sharing::view::Terms;
 use comity_policy::Delivery;
-use comity_store::sharing::outbox::{DeliveryCandidate, Numbered, PartyAccess};
+use comity_store::sharing::outbox::{DeliveryCandidate, NumberedChange, PartyAccess};
 
 use crate::policies::terms::shown;
 
@@ -27,7 +27,7 @@ impl Decision {
 
 /// A numbered row, with its candidate and the decision on it.
 pub(super) struct ReleasedRow {
-    pub(super) row: Numbered,
+    pub(super) row: NumberedChange,
     pub(super) candidate: Option<DeliveryCandidate>,
     pub(super) decision: Decision,
 }

@@ -4,7 +4,7 @@
 //! other changes stay queued until its readmission, because a retraction would tell it what has changed.
 
 use comity_core::sharing::release::Party;
-use comity_store::sharing::outbox::{Numbered, ReleasedChange};
+use comity_store::sharing::outbox::{NumberedChange, ReleasedChange};
 
 use crate::error::{AppError, InternalError};
 use crate::exchange::decision::{ReleasedRow, denied};
@@ -39,14 +39,14 @@ impl Exchange {
             if released.len() >= limit {
                 break;
             }
-            let row = Numbered { change: ReleasedChange::Retract, ..row };
+            let row = NumberedChange { change: ReleasedChange::Retract, ..row };
             released.push(ReleasedRow { row, candidate: None, decision: denied(because) });
         }
         Ok(released)
     }
 
     /// Numbers a retraction of each record that the party may have stored, and of which it is to hold nothing.
-    async fn number_retractions(&self, party: &Party, limit: usize) -> Result<Vec<Numbered>, AppError> {
+    async fn number_retractions(&self, party: &Party, limit: usize) -> Result<Vec<NumberedChange>, AppError> {
         let outbox = self.store.outbox();
         let mut records = outbox.to_retract(party.member, limit).await.map_err(InternalError::Store)?;
         let candidates = outbox.candidates(party.member, &records).await.map_err(InternalError::Store)?;

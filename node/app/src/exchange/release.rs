@@ -18,7 +18,7 @@ use comity_core::signatures::merkle;
 use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, RecordId};
 use comity_policy::Delivery;
-use comity_store::sharing::outbox::{Decided, DeliveryCandidate, ReleasedChange};
+use comity_store::sharing::outbox::{DeliveryCandidate, ReleaseDecision, ReleasedChange};
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
@@ -250,7 +250,7 @@ impl Exchange {
         rows: Vec<(DeliveryCandidate, Decision)>,
     ) -> Result<Vec<ReleasedRow>, AppError> {
         self.defer_refusals(partner, state, &rows, Refusal::Retraction).await?;
-        let decisions = rows.iter().map(|(candidate, decision)| Decided {
+        let decisions = rows.iter().map(|(candidate, decision)| ReleaseDecision {
             record: candidate.record,
             ticket: candidate.ticket,
             version: candidate.version,

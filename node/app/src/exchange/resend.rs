@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use comity_core::RecordId;
 use comity_core::sharing::release::Party;
-use comity_store::sharing::outbox::{DeliveryCandidate, Numbered, ReleasedChange};
+use comity_store::sharing::outbox::{DeliveryCandidate, NumberedChange, ReleasedChange};
 
 use crate::error::{AppError, InternalError};
 use crate::exchange::decision::{Decision, ReleasedRow, denied};
@@ -67,10 +67,10 @@ impl Exchange {
 ///
 /// INVARIANT: numbers have no gaps. A number that only a lost store knew is sent as a retraction of the next record,
 /// whose real state follows under a later number.
-pub(super) fn lost_before(row: &Numbered, first: u64) -> impl Iterator<Item = ReleasedRow> + use<> {
+pub(super) fn lost_before(row: &NumberedChange, first: u64) -> impl Iterator<Item = ReleasedRow> + use<> {
     let record = row.record;
     (first..row.number).map(move |number| {
-        let row = Numbered { number, record, change: ReleasedChange::Retract, superseded: true };
+        let row = NumberedChange { number, record, change: ReleasedChange::Retract, superseded: true };
         ReleasedRow { row, candidate: None, decision: denied("superseded") }
     })
 }

@@ -2,7 +2,7 @@
 //! and sharing decisions that the partner still has.
 
 use comity_core::{FieldProblem, MemberId, Violations};
-use comity_store::sharing::outbox::{PartyPosition, Restored, ResumePoint};
+use comity_store::sharing::outbox::{PartyPosition, RestoreMark, ResumePoint};
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
@@ -55,7 +55,7 @@ impl Exchange {
             position => position,
         };
         let is_settled =
-            |restored: Restored| resume_point.as_ref().is_some_and(|t| t.incarnation >= restored.incarnation);
+            |restored: RestoreMark| resume_point.as_ref().is_some_and(|t| t.incarnation >= restored.incarnation);
         let (number, is_lost) = match position {
             Position::Known(number) if !has_unreported_position(resume_point.as_ref(), stored) => {
                 if let Some(restored) = restored.filter(|restored| !is_settled(*restored)) {
@@ -78,7 +78,7 @@ impl Exchange {
         tracing::warn!(%partner, number, "the partner has numbers that this node's store did not give: all is told anew");
         // For a loss that nobody declared, but that the partner's numbers reveal.
         let undeclared =
-            || Restored { incarnation: self.access_log.stored.incarnation().number, at: comity_system::now() };
+            || RestoreMark { incarnation: self.access_log.stored.incarnation().number, at: comity_system::now() };
         let restored = restored.or_else(|| is_lost.then(undeclared));
         let arrival = PartyPosition { number, cursor: cursor.to_vec(), cannot_say };
         outbox.resume_after_unknown(partner, arrival, restored).await.map_err(InternalError::Store)?;

@@ -8,7 +8,7 @@ use comity_core::sharing::obstacle::Obstacle;
 use comity_core::sharing::release::ReleaseLevel;
 use comity_core::testing::member;
 use comity_core::{RecordId, RecordKind, SpiffeId, Timestamp};
-use comity_store::sharing::outbox::{PartyPosition, Restored};
+use comity_store::sharing::outbox::{PartyPosition, RestoreMark};
 use serde_json::json;
 
 use crate::ApproverDecision;
@@ -22,7 +22,7 @@ const END: &str = "2099-01-01T00:00:00Z";
 /// DE calls for the first time after a restore, and has nothing.
 async fn restore(node: &TestNode) {
     let position = PartyPosition { number: 0, cursor: Vec::new(), cannot_say: false };
-    let restored = Restored { incarnation: 2, at: comity_system::now() };
+    let restored = RestoreMark { incarnation: 2, at: comity_system::now() };
     node.store.outbox().resume_after_known(member("DE"), position, restored).await.unwrap();
 }
 

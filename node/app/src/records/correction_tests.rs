@@ -11,7 +11,7 @@ use comity_core::sharing::view::{Change, DiscoverView, PageItem, Terms, ViewName
 use comity_core::testing::member;
 use comity_core::values::canonical;
 use comity_core::{MemberId, RecordId, RecordKind, SpiffeId, VersionId};
-use comity_store::sharing::outbox::{PartyPosition, Restored};
+use comity_store::sharing::outbox::{PartyPosition, RestoreMark};
 use serde_json::{Value, json};
 
 use crate::ApproverDecision;
@@ -222,7 +222,7 @@ async fn another_marking_a_tabling_and_a_restore_prevent_a_correction() {
 
     let record = shared(&node, "restricted").await;
     let position = PartyPosition { number: 0, cursor: Vec::new(), cannot_say: false };
-    let restored = Restored { incarnation: 2, at: comity_system::now() };
+    let restored = RestoreMark { incarnation: 2, at: comity_system::now() };
     node.store.outbox().resume_after_known(member("DE"), position, restored).await.unwrap();
     assert_eq!(correct(&node, record, "A title", "Another").await.unwrap_err().reason(), Reason::ShareWithheld);
 }

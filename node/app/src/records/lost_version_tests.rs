@@ -11,7 +11,7 @@ use comity_core::sharing::obstacle::Obstacle;
 use comity_core::sharing::release::ReleaseLevel;
 use comity_core::testing::member;
 use comity_core::{MemberId, RecordId, RecordKind, Timestamp, VersionId};
-use comity_store::sharing::outbox::{HeldDecisions, HeldRecord, PartyAccess, PartyPosition, Restored};
+use comity_store::sharing::outbox::{HeldDecisions, HeldRecord, PartyAccess, PartyPosition, RestoreMark};
 use serde_json::json;
 
 use crate::ApproverDecision;
@@ -48,7 +48,7 @@ pub(super) fn later_copy(record: RecordId) -> HeldRecord {
 /// DE calls for the first time after a restore.
 pub(super) async fn first_call(node: &TestNode) -> Partner<'_> {
     let position = PartyPosition { number: LOST_UP_TO, cursor: vec![1], cannot_say: false };
-    let restored = Restored { incarnation: 2, at: comity_system::now() };
+    let restored = RestoreMark { incarnation: 2, at: comity_system::now() };
     node.store.outbox().resume_after_unknown(de(), position, Some(restored)).await.unwrap();
     let mut germany = Partner::of(node, "DE");
     germany.acknowledged = LOST_UP_TO;

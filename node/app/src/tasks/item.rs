@@ -7,7 +7,7 @@ use comity_core::list::{EntryId, ListState};
 use comity_core::messages::task::{Deadline, TaskKind};
 use comity_core::values::canonical::Hex32;
 use comity_core::{Marking, RecordId};
-use comity_store::approvals::ticks::Ticked;
+use comity_store::approvals::ticks::StoredTick;
 
 use crate::approvals::view::UndecidedApproval;
 
@@ -33,7 +33,7 @@ pub(crate) struct Item {
     pub(crate) again_days: i64,
     /// What a tick of it stores. It is ticked off while all of them are stored. By default it is `about`.
     pub(super) tick_keys: Vec<String>,
-    pub(super) ticked: Option<Ticked>,
+    pub(super) ticked: Option<StoredTick>,
 }
 
 /// Where the name of an item comes from. Texts are read only for the items that are shown.

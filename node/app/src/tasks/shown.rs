@@ -9,7 +9,7 @@ use comity_core::messages::task::{Deadline, TaskKind};
 use comity_core::values::canonical::Hex32;
 use comity_core::values::code::Code as _;
 use comity_core::{Marking, RecordId, SpiffeId, Timestamp};
-use comity_store::approvals::ticks::Ticked;
+use comity_store::approvals::ticks::StoredTick;
 use serde::{Deserialize, Serialize};
 
 use crate::approvals::view::ApprovalView;
@@ -36,7 +36,7 @@ pub struct TaskView {
     pub marking: Option<Marking>,
     /// The approval to decide on.
     pub approval: Option<ApprovalView>,
-    pub ticked: Option<Ticked>,
+    pub ticked: Option<StoredTick>,
     /// What the task shows, for the access log.
     pub touched: Vec<AccessedResource>,
 }

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::messages::task::Tick;
 use comity_core::{FieldProblem, SpiffeId, Violations};
-use comity_store::approvals::ticks::Ticked;
+use comity_store::approvals::ticks::StoredTick;
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
@@ -46,7 +46,7 @@ impl Tasks {
         let ticks = self.store.ticks();
         let stored = match undo {
             true => ticks.remove(tick, keys, person).await,
-            false => ticks.add(tick, keys, Ticked { by: person.clone(), at: asking.now }).await,
+            false => ticks.add(tick, keys, StoredTick { by: person.clone(), at: asking.now }).await,
         };
         stored.map_err(InternalError::Store)?;
         Ok(changed.into_iter().map(|it| it.about.clone()).collect())

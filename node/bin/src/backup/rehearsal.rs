@@ -8,7 +8,8 @@ use std::process::Stdio;
 
 use comity_core::counted;
 use comity_store::{
-    Contents, KeyFile, OpenError, Rehearsed, SCHEMA_VERSION, ScratchDatabase, StoreLocation, ToolConnection, contents,
+    Contents, KeyFile, OpenError, RehearsalResult, SCHEMA_VERSION, ScratchDatabase, StoreLocation, ToolConnection,
+    contents,
 };
 use tokio::runtime::Runtime;
 use tokio::signal::unix::{Signal, SignalKind, signal};
@@ -80,7 +81,7 @@ impl Rehearsal<'_> {
             }),
         };
         folder.delete()?;
-        let Rehearsed { records, versions, copies, unreadable, damage } = read?;
+        let RehearsalResult { records, versions, copies, unreadable, damage } = read?;
         if unreadable > 0 || damage.is_some() {
             return Err(RehearsalError::Damaged { unreadable, damage }.into());
         }
@@ -129,7 +130,7 @@ impl Rehearsal<'_> {
         url: &str,
         folder: &Path,
         work: &mut Interruptible,
-    ) -> Result<Rehearsed, BackupError> {
+    ) -> Result<RehearsalResult, BackupError> {
         let location = StoreLocation::server(url, None).map_err(of_url)?;
         let connection = ToolConnection::to(url, None).map_err(of_url)?;
         let taken = work.runtime.block_on(ScratchDatabase::take(&location, self.own_store.as_ref()));
@@ -152,7 +153,7 @@ impl Rehearsal<'_> {
         key: &KeyFile,
         folder: &Path,
         work: &mut Interruptible,
-    ) -> Result<Rehearsed, RehearsalError> {
+    ) -> Result<RehearsalResult, RehearsalError> {
         let Manifest { member, federation, .. } = *self.manifest;
         let read =
             work.unless_interrupted(comity_store::rehearse(location, key, folder.join(ERASURES), member, federation))?;

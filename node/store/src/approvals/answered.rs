@@ -21,7 +21,7 @@ use crate::error::StoreError;
 pub struct AnsweredCalls {
     database: Database,
     sealer: Sealer,
-    running: Arc<Running>,
+    running: Arc<RunningRequests>,
 }
 
 /// A request that was answered.
@@ -36,18 +36,18 @@ pub struct AnsweredCall {
 /// Keeps the same request from running a second time until it is dropped.
 #[derive(Debug)]
 pub struct RequestLock {
-    running: Arc<Running>,
+    running: Arc<RunningRequests>,
     id: String,
 }
 
 /// The requests that are locked. Only one process writes to a store, so they are in memory.
 #[derive(Debug, Default)]
-struct Running {
+struct RunningRequests {
     ids: Mutex<BTreeSet<String>>,
     unlocked: Notify,
 }
 
-impl Running {
+impl RunningRequests {
     fn ids(&self) -> MutexGuard<'_, BTreeSet<String>> {
         self.ids.lock().unwrap_or_else(PoisonError::into_inner)
     }

@@ -18,7 +18,7 @@ pub struct Ticks {
 
 /// Who ticked a task off, and when.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Ticked {
+pub struct StoredTick {
     pub by: SpiffeId,
     pub at: Timestamp,
 }
@@ -30,12 +30,12 @@ impl Ticks {
 
     /// The ticks that count for a person, by the id of what each is about.
     #[boxed]
-    pub async fn of(&self, tick: Tick, person: &SpiffeId) -> Result<BTreeMap<String, Ticked>, StoreError> {
+    pub async fn of(&self, tick: Tick, person: &SpiffeId) -> Result<BTreeMap<String, StoredTick>, StoreError> {
         let select = query("SELECT about, ticked_by, ticked_at FROM tick WHERE tick = $1 AND person = $2");
         let select = select.bind(tick.as_str()).bind(owner(tick, person));
         let rows = select.fetch_all(&mut self.database.read().await?).await?;
         let ticks = rows.iter().map(|row| {
-            let ticked = Ticked { by: columns::parsed(row, "ticked_by")?, at: columns::instant(row, "ticked_at")? };
+            let ticked = StoredTick { by: columns::parsed(row, "ticked_by")?, at: columns::instant(row, "ticked_at")? };
             Ok((columns::text(row, "about")?, ticked))
         });
         ticks.collect()
@@ -43,7 +43,7 @@ impl Ticks {
 
     /// Ticks off all of them or none. An earlier tick stays as it is.
     #[boxed]
-    pub async fn add(&self, tick: Tick, ids: Vec<String>, ticked: Ticked) -> Result<(), StoreError> {
+    pub async fn add(&self, tick: Tick, ids: Vec<String>, ticked: StoredTick) -> Result<(), StoreError> {
         let (owner, by, at) = (owner(tick, &ticked.by), ticked.by.to_string(), ticked.at.as_micros());
         let insert = "INSERT INTO tick (tick, person, about, ticked_by, ticked_at)";
         let row = |id: String| [tick.as_str().into(), owner.as_str().into(), id.into(), by.as_str().into(), at.into()];
@@ -91,7 +91,7 @@ mod tests {
     async fn printouts_are_ticked_off_by_each_person_and_the_rest_by_the_first_of_the_ministry() {
         let (test, ids) = (TestStore::new().await, || vec!["one".to_owned()]);
         let [first, second] = [("desk-1", 1), ("desk-2", 2)]
-            .map(|(name, second)| Ticked { by: person("operator", name), at: at(second) });
+            .map(|(name, second)| StoredTick { by: person("operator", name), at: at(second) });
         let ticks = test.store.ticks();
         assert!(ticks.since().await.unwrap() > "2026-01-01T00:00:00Z".parse().unwrap());
         ticks.add(Tick::PrintoutsDestroyed, ids(), first.clone()).await.unwrap();

@@ -62,7 +62,7 @@ pub struct Conflict {
 
 /// The answer to a head.
 #[derive(Debug, Clone, PartialEq)]
-pub enum Witnessed {
+pub enum WitnessAnswer {
     /// It may be cosigned.
     Taken {
         /// The time to cosign with.
@@ -91,7 +91,7 @@ impl Witness {
         other_witnesses: OtherWitnesses,
         note: SignedCheckpoint,
         at: Timestamp,
-    ) -> Result<Witnessed, StoreError> {
+    ) -> Result<WitnessAnswer, StoreError> {
         self.database
             .write(move |c| Box::pin(async move { offer(c, member, &offered, &other_witnesses, note, at).await }))
             .await
@@ -221,7 +221,7 @@ async fn offer(
     other_witnesses: &OtherWitnesses,
     note: SignedCheckpoint,
     at: Timestamp,
-) -> Result<Witnessed, StoreError> {
+) -> Result<WitnessAnswer, StoreError> {
     let heads = of(connection, member).await?;
     let known: Vec<WitnessedCheckpoint> = heads.iter().map(WitnessedLog::known).collect();
     let kept = match offered.judge(&known, other_witnesses) {
@@ -231,7 +231,7 @@ async fn offer(
             if let Some(against) = against.filter(|_| refusal.why.is_evidence()) {
                 keep(connection, member, offered.incarnation, refusal.why, [&against.note, &note], at).await?;
             }
-            return Ok(Witnessed::Refused(refusal.why, against.map(|against| Box::new(against.note.clone()))));
+            return Ok(WitnessAnswer::Refused(refusal.why, against.map(|against| Box::new(against.note.clone()))));
         }
     };
     // A clock that was set back must not make a later signature look like an earlier one.
@@ -248,7 +248,7 @@ async fn offer(
         |known: &WitnessedCheckpoint| known.incarnation == offered.incarnation && known.head.size == offered.head.size;
     let is_new = !known.iter().any(is_same);
     delete_surplus_heads(connection, heads, offered.incarnation).await?;
-    Ok(Witnessed::Taken { at, is_new })
+    Ok(WitnessAnswer::Taken { at, is_new })
 }
 
 async fn recall(

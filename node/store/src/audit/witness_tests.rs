@@ -23,15 +23,15 @@ fn offer(log: &MerkleLog, size: u64, old_size: u64) -> (OfferedCheckpoint, Signe
     (offered, note)
 }
 
-fn taken(second: i64) -> Witnessed {
-    Witnessed::Taken { at: at(second), is_new: true }
+fn taken(second: i64) -> WitnessAnswer {
+    WitnessAnswer::Taken { at: at(second), is_new: true }
 }
 
 fn other_witnesses() -> OtherWitnesses {
     OtherWitnesses { others: 2, cosigned: 0 }
 }
 
-async fn offered(test: &TestStore, log: &MerkleLog, size: u64, old_size: u64, second: i64) -> Witnessed {
+async fn offered(test: &TestStore, log: &MerkleLog, size: u64, old_size: u64, second: i64) -> WitnessAnswer {
     let (offered, note) = offer(log, size, old_size);
     test.store.witness().offer(member("DE"), offered, other_witnesses(), note, at(second)).await.unwrap()
 }
@@ -51,7 +51,7 @@ async fn a_continuation_is_cosigned_and_a_contradiction_is_kept() {
         (&other, 90, 70, WitnessRefusal::NotContinued),
         (&other, 90, 70, WitnessRefusal::NotContinued),
     ] {
-        assert_eq!(offered(&test, log, size, old_size, 20).await, Witnessed::Refused(why, known.clone()));
+        assert_eq!(offered(&test, log, size, old_size, 20).await, WitnessAnswer::Refused(why, known.clone()));
     }
     // After a restart everything is still there: the last head, and each contradiction once.
     let test = test.reopen().await;
@@ -79,7 +79,7 @@ async fn a_head_that_contradicts_another_witness_is_deleted() {
     assert_eq!(test.store.witness().conflict_count().await.unwrap(), 1);
     assert_eq!(offered(&test, &honest, 60, 40, 13).await, taken(13));
     // If it is offered again, it may have been cosigned, so it is kept.
-    assert_eq!(offered(&test, &honest, 60, 40, 14).await, Witnessed::Taken { at: at(14), is_new: false });
+    assert_eq!(offered(&test, &honest, 60, 40, 14).await, WitnessAnswer::Taken { at: at(14), is_new: false });
 }
 
 #[tokio::test]
@@ -97,9 +97,9 @@ async fn of_concurrent_contradictory_heads_one_history_is_accepted() {
             loop {
                 let (offered, note) = offer(log, 100 + n, old_size);
                 match witness.offer(member("DE"), offered, other_witnesses(), note.clone(), at(1)).await.unwrap() {
-                    Witnessed::Refused(WitnessRefusal::OtherSize, Some(known)) => old_size = known.checkpoint.size,
-                    Witnessed::Taken { .. } => return Some((n % 2, note.checkpoint.size)),
-                    Witnessed::Refused(..) => return None,
+                    WitnessAnswer::Refused(WitnessRefusal::OtherSize, Some(known)) => old_size = known.checkpoint.size,
+                    WitnessAnswer::Taken { .. } => return Some((n % 2, note.checkpoint.size)),
+                    WitnessAnswer::Refused(..) => return None,
                 }
             }
         });
@@ -120,7 +120,7 @@ async fn a_restored_store_learns_its_later_heads_again() {
     assert!(test.store.witness().recall(member("DE"), later.clone(), at(20)).await.unwrap());
     assert!(!test.store.witness().recall(member("DE"), later.clone(), at(20)).await.unwrap());
     assert!(!test.store.witness().recall(member("DE"), offer(&honest, 60, 0).1, at(20)).await.unwrap());
-    let refused = Witnessed::Refused(WitnessRefusal::NotContinued, Some(Box::new(later)));
+    let refused = WitnessAnswer::Refused(WitnessRefusal::NotContinued, Some(Box::new(later)));
     assert_eq!(offered(&test, &other, 80, 70, 30).await, refused);
 }
 
@@ -140,7 +140,7 @@ async fn the_number_of_kept_heads_is_bounded_with_fewer_old_ones() {
     // Any stored head shows that a history is another one.
     let other = log(sizes[1] - 1);
     let known = Some(Box::new(offer(&long, sizes[1], 0).1));
-    let refused = Witnessed::Refused(WitnessRefusal::OtherRoot, known);
+    let refused = WitnessAnswer::Refused(WitnessRefusal::OtherRoot, known);
     assert_eq!(offered(&test, &other, sizes[1], 0, 2).await, refused);
 }
 

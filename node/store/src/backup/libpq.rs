@@ -11,7 +11,7 @@ use sqlx::postgres::PgSslMode;
 use url::Url;
 use zeroize::Zeroizing;
 
-use crate::database::location::{Resolved, parse};
+use crate::database::location::{ResolvedSettings, parse};
 use crate::open_error::{OpenError, UrlError};
 
 /// The settings of a connection, as the variables that libpq reads.
@@ -31,7 +31,7 @@ impl ToolConnection {
     }
 
     fn resolve(url: &str, password: Option<&str>, variable: impl Fn(&str) -> Option<String>) -> Result<Self, UrlError> {
-        let Resolved { options, roots, hostaddr, .. } = parse(url, variable)?;
+        let ResolvedSettings { options, roots, hostaddr, .. } = parse(url, variable)?;
         let url = Url::parse(url).map_err(|_| UrlError::Syntax)?;
         let socket = options.get_socket().map(|folder| folder.display().to_string());
         let mut variables = vec![

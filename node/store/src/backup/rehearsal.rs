@@ -18,7 +18,7 @@ use crate::open_error::OpenError;
 
 /// What the rehearsal could read. It names no record, because administrators may know of none.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Rehearsed {
+pub struct RehearsalResult {
     /// The member's own, without erased ones.
     pub records: usize,
     pub versions: usize,
@@ -41,7 +41,7 @@ pub async fn rehearse(
     erasures: PathBuf,
     member: MemberId,
     federation: Hex32,
-) -> Result<Rehearsed, OpenError> {
+) -> Result<RehearsalResult, OpenError> {
     let store = NationalStore::open(location, key_file.clone(), erasures, member, federation).await?;
     let read = read_records(&store).await;
     store.close().await;
@@ -56,12 +56,12 @@ pub async fn rehearse(
             damage?
         }
     };
-    Ok(Rehearsed { damage, ..read })
+    Ok(RehearsalResult { damage, ..read })
 }
 
-async fn read_records(store: &NationalStore) -> Result<Rehearsed, StoreError> {
+async fn read_records(store: &NationalStore) -> Result<RehearsalResult, StoreError> {
     let records = store.records();
-    let mut read = Rehearsed::default();
+    let mut read = RehearsalResult::default();
     let mut below = None;
     loop {
         let page = records.list(None, below, PAGE_MAX_ROWS).await?;
@@ -102,7 +102,7 @@ mod tests {
             test.store.close().await;
             rehearse(&test.location, &test.key_file(), test.erasures(), member("FR"), FEDERATION).await.unwrap()
         };
-        let whole = Rehearsed { records: 2, versions: 3, copies: 1, unreadable: 0, damage: None };
+        let whole = RehearsalResult { records: 2, versions: 3, copies: 1, unreadable: 0, damage: None };
         assert_eq!(rehearsed(&test).await, whole);
 
         let test = test.reopen().await;
@@ -111,6 +111,6 @@ mod tests {
         )
         .await;
         let damage = Some("an encrypted value in the table record_version does not open".to_owned());
-        assert_eq!(rehearsed(&test).await, Rehearsed { versions: 2, unreadable: 1, damage, ..whole });
+        assert_eq!(rehearsed(&test).await, RehearsalResult { versions: 2, unreadable: 1, damage, ..whole });
     }
 }

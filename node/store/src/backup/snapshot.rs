@@ -35,7 +35,7 @@ const SQLITE_BUSY: i32 = 5;
 /// Making and dropping it blocks the thread.
 pub struct Snapshot {
     // Dropped before the file, because closing any descriptor of a database releases the process's locks on it.
-    reading: Reading,
+    reading: SnapshotReader,
     file: File,
     bytes: u64,
     schema: i64,
@@ -49,7 +49,7 @@ impl std::fmt::Debug for Snapshot {
     }
 }
 
-struct Reading {
+struct SnapshotReader {
     pool: SqlitePool,
     reader: Option<Connection>,
     runtime: Runtime,
@@ -72,7 +72,7 @@ impl Snapshot {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(failed)?;
         let options = SqliteConnectOptions::new().filename(path).busy_timeout(patience).disable_statement_logging();
         let pool = runtime.block_on(SqlitePoolOptions::new().max_connections(2).connect_with(options));
-        let mut reading = Reading { pool: pool.map_err(StoreError::from)?, reader: None, runtime };
+        let mut reading = SnapshotReader { pool: pool.map_err(StoreError::from)?, reader: None, runtime };
         let (reader, (schema, key, sealer)) = reading.runtime.block_on(Box::pin(async {
             let mut reader = Connection::from(reading.pool.acquire().await.map_err(StoreError::from)?);
             let mut writer = Connection::from(reading.pool.acquire().await.map_err(StoreError::from)?);
@@ -158,13 +158,13 @@ impl Snapshot {
     }
 }
 
-impl Reading {
+impl SnapshotReader {
     fn rows(&mut self, sql: &'static str) -> Result<Vec<Row>, StoreError> {
         self.runtime.block_on(query(sql).fetch_all(self.reader.as_mut().ok_or(StoreError::Interrupted)?))
     }
 }
 
-impl Drop for Reading {
+impl Drop for SnapshotReader {
     fn drop(&mut self) {
         let reader = self.reader.take();
         self.runtime.block_on(async {

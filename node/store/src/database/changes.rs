@@ -23,7 +23,7 @@ pub(crate) fn channel() -> broadcast::Sender<Scope> {
 
 /// What some transactions have changed.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub struct Changed {
+pub struct ChangeSummary {
     /// The records and copies that they have named.
     pub records: BTreeSet<RecordId>,
     /// Whether a transaction has named no record, and so may have changed any.
@@ -36,8 +36,8 @@ pub struct ChangeFollower(pub(crate) broadcast::Receiver<Scope>);
 
 impl ChangeFollower {
     /// What was committed since the last call.
-    pub fn take(&mut self) -> Changed {
-        let mut changed = Changed::default();
+    pub fn take(&mut self) -> ChangeSummary {
+        let mut changed = ChangeSummary::default();
         loop {
             match self.0.try_recv() {
                 Ok(Scope::Records(records)) => changed.records.extend(records.iter()),
@@ -63,8 +63,8 @@ mod tests {
             for _ in 0..transactions {
                 sender.send(Scope::Records([record].into())).unwrap();
             }
-            assert_eq!(follower.take(), Changed { records: [record].into(), has_unnamed });
+            assert_eq!(follower.take(), ChangeSummary { records: [record].into(), has_unnamed });
         }
-        assert_eq!(follower.take(), Changed::default());
+        assert_eq!(follower.take(), ChangeSummary::default());
     }
 }

@@ -46,7 +46,7 @@ impl StoreLocation {
 }
 
 /// What a URL and the environment say together.
-pub(crate) struct Resolved {
+pub(crate) struct ResolvedSettings {
     pub(crate) options: PgConnectOptions,
     /// The only authorities that count, in PEM. `None` if the server's certificate is not verified.
     pub(crate) roots: Option<Vec<u8>>,
@@ -55,7 +55,7 @@ pub(crate) struct Resolved {
     is_verified_by_default: bool,
 }
 
-pub(crate) fn parse(text: &str, variable: impl Fn(&str) -> Option<String>) -> Result<Resolved, UrlError> {
+pub(crate) fn parse(text: &str, variable: impl Fn(&str) -> Option<String>) -> Result<ResolvedSettings, UrlError> {
     if !text.starts_with("postgres://") && !text.starts_with("postgresql://") {
         return Err(UrlError::Scheme);
     }
@@ -84,7 +84,7 @@ pub(crate) fn parse(text: &str, variable: impl Fn(&str) -> Option<String>) -> Re
     }
     if options.get_socket().is_some() || options.get_host().starts_with('/') {
         let options = options.ssl_mode(PgSslMode::Disable);
-        return Ok(Resolved { options, roots: None, hostaddr: None, is_verified_by_default: false });
+        return Ok(ResolvedSettings { options, roots: None, hostaddr: None, is_verified_by_default: false });
     }
     let roots = roots.filter(|roots| !roots.is_empty());
     // INVARIANT: a server on another machine proves its name, unless somebody has asked for less.
@@ -95,7 +95,7 @@ pub(crate) fn parse(text: &str, variable: impl Fn(&str) -> Option<String>) -> Re
         Some((mode, roots)) => (options.ssl_mode(mode).ssl_root_cert_from_pem(roots.clone()), Some(roots)),
         None => (options, None),
     };
-    Ok(Resolved { options, roots, hostaddr, is_verified_by_default })
+    Ok(ResolvedSettings { options, roots, hostaddr, is_verified_by_default })
 }
 
 /// Whether a connection stays on this machine. `hostaddr` decides where it goes, whatever the host is called.

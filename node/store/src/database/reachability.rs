@@ -46,7 +46,7 @@ pub(crate) enum Outage {
 
 /// Counts a statement as blocked or stalled until it is dropped.
 #[derive(Debug)]
-pub(crate) struct Counted<'a>(&'a AtomicUsize);
+pub(crate) struct StatementGuard<'a>(&'a AtomicUsize);
 
 impl Reachability {
     pub(crate) fn new(options: PgConnectOptions) -> Self {
@@ -72,14 +72,14 @@ impl Reachability {
         *self.outage.lock().unwrap_or_else(PoisonError::into_inner) = result.as_ref().err().and_then(Outage::of);
     }
 
-    pub(crate) fn blocked(&self) -> Counted<'_> {
+    pub(crate) fn blocked(&self) -> StatementGuard<'_> {
         self.blocked.fetch_add(1, Ordering::AcqRel);
-        Counted(&self.blocked)
+        StatementGuard(&self.blocked)
     }
 
-    pub(crate) fn stalled(&self) -> Counted<'_> {
+    pub(crate) fn stalled(&self) -> StatementGuard<'_> {
         self.stalled.fetch_add(1, Ordering::AcqRel);
-        Counted(&self.stalled)
+        StatementGuard(&self.stalled)
     }
 
     /// A new connection to a server that is fit for the store.
@@ -134,7 +134,7 @@ impl StoreError {
     }
 }
 
-impl Drop for Counted<'_> {
+impl Drop for StatementGuard<'_> {
     fn drop(&mut self) {
         self.0.fetch_sub(1, Ordering::AcqRel);
     }

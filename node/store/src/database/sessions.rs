@@ -34,11 +34,11 @@ pub(crate) struct Sessions {
     size: u32,
     is_writer: bool,
     turns: Arc<Semaphore>,
-    idle: Arc<Mutex<Vec<Open>>>,
+    idle: Arc<Mutex<Vec<OpenSession>>>,
 }
 
 #[derive(Debug)]
-struct Open {
+struct OpenSession {
     connection: PgConnection,
     backend: Backend,
 }
@@ -47,7 +47,7 @@ struct Open {
 #[derive(Debug)]
 pub(crate) struct Session {
     /// `None` after it was closed.
-    open: Option<Box<Open>>,
+    open: Option<Box<OpenSession>>,
     /// Whether a transaction is to be rolled back before others use the connection.
     is_reading: bool,
     pool: Sessions,
@@ -87,7 +87,7 @@ impl Sessions {
         Ok(session)
     }
 
-    async fn reuse(&self) -> Option<Open> {
+    async fn reuse(&self) -> Option<OpenSession> {
         let mut open = self.idle().pop()?;
         if ensure_fit(&mut open.connection).await.is_ok() {
             return Some(open);
@@ -97,7 +97,7 @@ impl Sessions {
         None
     }
 
-    async fn connect_patiently(&self) -> Result<Open, StoreError> {
+    async fn connect_patiently(&self) -> Result<OpenSession, StoreError> {
         let give_up = Instant::now() + RETRY_FOR;
         loop {
             match self.connect().await {
@@ -109,10 +109,10 @@ impl Sessions {
         }
     }
 
-    async fn connect(&self) -> Result<Open, StoreError> {
+    async fn connect(&self) -> Result<OpenSession, StoreError> {
         let mut connection = self.server.connect().await?;
         in_time(sqlx::raw_sql(KEEPALIVES).execute(&mut connection)).await?;
-        Ok(Open { backend: Backend::of(&mut connection).await?, connection })
+        Ok(OpenSession { backend: Backend::of(&mut connection).await?, connection })
     }
 
     /// Waits until all connections are given back, and closes them.
@@ -125,7 +125,7 @@ impl Sessions {
         }
     }
 
-    fn idle(&self) -> MutexGuard<'_, Vec<Open>> {
+    fn idle(&self) -> MutexGuard<'_, Vec<OpenSession>> {
         self.idle.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
@@ -140,7 +140,7 @@ impl Session {
         statements: impl for<'c> FnOnce(&'c mut PgConnection) -> Answer<'c, T>,
     ) -> Result<T, StoreError> {
         let mut open = self.open.take().ok_or_else(silence)?;
-        let Open { connection, backend } = &mut *open;
+        let OpenSession { connection, backend } = &mut *open;
         let answered = tokio::select! {
             biased;
             answer = statements(connection) => Ok(answer),

@@ -16,7 +16,7 @@ use crate::database::sql::{Value, insert_rows, query};
 use crate::database::{Connection, Database};
 use crate::error::StoreError;
 use crate::official::changes::changes;
-use crate::official::types::{ImportError, Imported, LastImport, NewSnapshot, RECORDS_MAX, Snapshot, snapshot};
+use crate::official::types::{ImportError, ImportResult, LastImport, NewSnapshot, RECORDS_MAX, Snapshot, snapshot};
 
 /// How many rows are read at a time.
 const STEP_ROWS: i64 = 10_000;
@@ -114,7 +114,7 @@ impl Import {
     /// The import is empty, the database failed, or the list does not look like the successor of the last snapshot, unless `anyway` is
     /// set. Then the last snapshot stays the newest one.
     #[boxed]
-    pub async fn finish(self, new: NewSnapshot, anyway: bool) -> Result<Imported, ImportError> {
+    pub async fn finish(self, new: NewSnapshot, anyway: bool) -> Result<ImportResult, ImportError> {
         let gone = self.records.iter().filter(|(_, read_last)| matches!(read_last, ImportState::Known(_)));
         let gone: Vec<_> = gone.map(|(id, _)| self.row(id, None)).collect();
         let (removed, records) = (gone.len() as u64, (self.records.len() - gone.len()) as u64);
@@ -132,7 +132,7 @@ impl Import {
         {
             let list = self.list.clone();
             self.database.write(move |connection| Box::pin(note_import(connection, list, import))).await?;
-            return Ok(Imported::Unchanged(last.clone()));
+            return Ok(ImportResult::Unchanged(last.clone()));
         }
         if let Some(last) = self.last.as_ref().filter(|_| !anyway) {
             ensure_follows(&new, removed, last)?;
@@ -163,7 +163,7 @@ impl Import {
         let made = snapshot.clone();
         // INVARIANT: storing this one row puts the whole snapshot into effect.
         self.database.write(move |connection| Box::pin(insert_snapshot(connection, snapshot, import))).await?;
-        Ok(Imported::New(made))
+        Ok(ImportResult::New(made))
     }
 
     /// The newest snapshot that has exactly the records that this import has stored.

@@ -39,7 +39,7 @@ fn new(published: Option<&str>, second: i64) -> NewSnapshot {
 /// The names of subjects, by id.
 type Says = BTreeMap<String, String>;
 
-async fn import(test: &TestStore, says: &Says) -> Imported {
+async fn import(test: &TestStore, says: &Says) -> ImportResult {
     let mut import = test.store.official_lists().begin(list()).await.unwrap();
     for (id, name) in says {
         import.put(vec![designated(id, name)]).await.unwrap();
@@ -90,9 +90,9 @@ async fn a_list_that_lost_one_of_its_sources_is_refused() {
 async fn an_unchanged_list_makes_no_snapshot() {
     let test = TestStore::new().await;
     let says = of(&[("a", "One"), ("b", "Two")]);
-    let Imported::New(first) = import(&test, &says).await else { panic!("it is new") };
+    let ImportResult::New(first) = import(&test, &says).await else { panic!("it is new") };
     assert_eq!((first.number, first.records, first.added, first.changed, first.removed), (1, 2, 2, 0, 0));
-    assert_eq!(import(&test, &says).await, Imported::Unchanged(first.clone()));
+    assert_eq!(import(&test, &says).await, ImportResult::Unchanged(first.clone()));
     assert_eq!(test.store.official_lists().snapshots(&list(), None, 10).await.unwrap(), [first]);
 }
 
@@ -137,7 +137,7 @@ async fn an_import_that_fails_leaves_the_list_as_it_was() {
     // What a failed import left does not appear in the next one.
     let test = test.reopen().await;
     let says = of(&[("a", "One"), ("d", "Four")]);
-    let Imported::New(second) = import(&test, &says).await else { panic!("it is new") };
+    let ImportResult::New(second) = import(&test, &says).await else { panic!("it is new") };
     assert_eq!((second.number, second.added, second.changed, second.removed), (2, 1, 0, 1));
     assert_eq!(whole(&test, 2).await, says);
     let mut foreign = designated("a", "One");
@@ -165,7 +165,7 @@ async fn earlier_contents_need_a_newer_date_and_an_import_without_changes_counts
     let settings = ListSettings { is_retired: Some(true), max_age_days: Some(30) };
     lists.set(list(), settings).await.unwrap();
     lists.set(list(), ListSettings::default()).await.unwrap();
-    assert!(matches!(imported(&second, None, 4).await, Ok(Imported::Unchanged(_))));
+    assert!(matches!(imported(&second, None, 4).await, Ok(ImportResult::Unchanged(_))));
     assert_eq!(
         lists.settings().await.unwrap()[&list()],
         (crate::official::LastImport { at: at(4), unread: None, has_only_official_columns: true }, settings)
@@ -192,7 +192,7 @@ async fn an_older_or_undated_import_is_refused_unless_forced() {
     assert!(matches!(undated, Err(ImportError::Undated { .. })), "{undated:?}");
     for (published, anyway) in [(Some("2026"), false), (None, true), (Some("2020-03-20"), false), (None, true)] {
         let name = format!("{published:?} {anyway}");
-        assert!(matches!(imported(published, &name, anyway).await.unwrap(), Imported::New(_)));
+        assert!(matches!(imported(published, &name, anyway).await.unwrap(), ImportResult::New(_)));
     }
     let kept = NewSnapshot { programmes: vec!["SYRIA".into()], ..new(None, 1) };
     let mut import = lists.begin(list()).await.unwrap();
@@ -223,8 +223,8 @@ proptest! {
             let mut snapshots = vec![Says::new()];
             for says in lists {
                 let imported = import(&test, &says).await;
-                prop_assert_eq!(matches!(imported, Imported::Unchanged(_)), snapshots.last() == Some(&says));
-                if let Imported::New(_) = imported {
+                prop_assert_eq!(matches!(imported, ImportResult::Unchanged(_)), snapshots.last() == Some(&says));
+                if let ImportResult::New(_) = imported {
                     snapshots.push(says);
                 }
             }

@@ -78,7 +78,7 @@ pub struct ListSettings {
 
 /// The result of an import.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Imported {
+pub enum ImportResult {
     /// The list has changed.
     New(Snapshot),
     /// The list is the same as in this snapshot. Only the time of the import was stored.

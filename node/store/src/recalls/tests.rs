@@ -4,7 +4,7 @@ use comity_testkit::wait_until;
 
 use super::*;
 use crate::records::RecordError;
-use crate::sharing::outbox::{Decided, PartyAccess};
+use crate::sharing::outbox::{PartyAccess, ReleaseDecision};
 use crate::test_store::{TestStore, at, draft, member, open_copy, person, record, version};
 
 fn recall(n: u8, about: RecordId) -> NewRecord {
@@ -22,7 +22,8 @@ async fn released(test: &TestStore, of: u8, parties: &[&str]) {
     for party in parties {
         let queued = test.store.outbox().pending(member(party), None, 100).await.unwrap();
         let access = Some(PartyAccess { level: ReleaseLevel::Read, shown: None, until: None });
-        let decided = queued.iter().map(|q| Decided { record: q.record, ticket: q.ticket, version: q.version, access });
+        let decided =
+            queued.iter().map(|q| ReleaseDecision { record: q.record, ticket: q.ticket, version: q.version, access });
         test.store.outbox().release(member(party), decided.collect(), usize::MAX, at(3)).await.unwrap();
     }
 }
@@ -44,7 +45,7 @@ async fn a_recall_reaches_everybody_who_ever_received_it_and_nobody_else() {
     // CA does not have it any more, but it did receive it.
     outbox.enqueue(member("CA"), id).await.unwrap();
     let ticket = outbox.pending(member("CA"), None, 10).await.unwrap()[0].ticket;
-    let denied = Decided { record: id, ticket, version: version(1), access: None };
+    let denied = ReleaseDecision { record: id, ticket, version: version(1), access: None };
     outbox.release(member("CA"), vec![denied], usize::MAX, at(4)).await.unwrap();
     test.share(1, 1, &["AU"]).await;
 

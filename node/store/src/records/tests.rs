@@ -2,7 +2,7 @@ use comity_core::sharing::release::ReleaseLevel;
 use comity_core::sharing::view::Views;
 
 use super::*;
-use crate::sharing::outbox::{Decided, PartyAccess, ReleasedChange};
+use crate::sharing::outbox::{PartyAccess, ReleaseDecision, ReleasedChange};
 use crate::test_store::{TestStore, at, draft, member, proposal, record, revision, version};
 
 fn shown(id: RecordId, of: u8, parties: &[MemberId], second: i64) -> NewShare {
@@ -79,7 +79,7 @@ async fn a_withdrawal_reaches_everybody_who_received_it() {
     records.share(shown(id, 1, &[de, ca], 2)).await.unwrap();
     let access = Some(PartyAccess { level: ReleaseLevel::Read, shown: None, until: None });
     let queued = outbox.pending(de, None, 10).await.unwrap();
-    let decided = Decided { record: id, ticket: queued[0].ticket, version: version(1), access };
+    let decided = ReleaseDecision { record: id, ticket: queued[0].ticket, version: version(1), access };
     outbox.release(de, vec![decided], usize::MAX, at(3)).await.unwrap();
     assert!(!outbox.candidates(de, &[id]).await.unwrap()[0].taken_back);
 
@@ -87,7 +87,7 @@ async fn a_withdrawal_reaches_everybody_who_received_it() {
     for (party, expected) in [(de, vec![ReleasedChange::Retract]), (ca, vec![])] {
         let queued = outbox.pending(party, None, 10).await.unwrap();
         assert!(queued[0].taken_back, "every decision is a refusal");
-        let decided = Decided { record: id, ticket: queued[0].ticket, version: version(1), access: None };
+        let decided = ReleaseDecision { record: id, ticket: queued[0].ticket, version: version(1), access: None };
         let released = outbox.release(party, vec![decided], usize::MAX, at(5)).await.unwrap();
         assert_eq!(released.iter().map(|n| n.change).collect::<Vec<_>>(), expected, "{party}");
     }

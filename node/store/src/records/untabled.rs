@@ -30,7 +30,7 @@ pub struct UntabledGroup {
 }
 
 /// A proposal, and the time at which its present version was written.
-pub type Untabled = (RecordId, Timestamp);
+pub type UntabledProposal = (RecordId, Timestamp);
 
 impl Records {
     #[boxed]
@@ -49,7 +49,11 @@ impl Records {
 
     /// The proposals of a group with the lowest ids.
     #[boxed]
-    pub async fn first_untabled(&self, group: &UntabledGroup, limit: usize) -> Result<Vec<Untabled>, StoreError> {
+    pub async fn first_untabled(
+        &self,
+        group: &UntabledGroup,
+        limit: usize,
+    ) -> Result<Vec<UntabledProposal>, StoreError> {
         let mut select = select_of(group);
         select.push(" ORDER BY id LIMIT ").push_bind(i64::try_from(limit).unwrap_or(i64::MAX));
         select.build().fetch_all(&mut self.database.read().await?).await?.iter().map(read).collect()
@@ -57,7 +61,11 @@ impl Records {
 
     /// Selects those of these proposals that are in the group.
     #[boxed]
-    pub async fn untabled_among(&self, group: &UntabledGroup, ids: &[RecordId]) -> Result<Vec<Untabled>, StoreError> {
+    pub async fn untabled_among(
+        &self,
+        group: &UntabledGroup,
+        ids: &[RecordId],
+    ) -> Result<Vec<UntabledProposal>, StoreError> {
         let mut connection = self.database.read().await?;
         let mut rows = Vec::new();
         for ids in ids.chunks(IDS_PER_STATEMENT) {
@@ -92,6 +100,6 @@ fn read_group(row: &Row) -> Result<UntabledGroup, StoreError> {
     })
 }
 
-fn read(row: &Row) -> Result<Untabled, StoreError> {
+fn read(row: &Row) -> Result<UntabledProposal, StoreError> {
     Ok((columns::parsed(row, "id")?, columns::instant(row, "written_at")?))
 }

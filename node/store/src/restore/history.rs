@@ -32,7 +32,7 @@ pub(crate) struct History {
 
 #[derive(Debug)]
 struct State {
-    seen: Reached,
+    seen: StoreProgress,
     /// The last number that was given to a transaction. None is given twice, because a commit that failed may have been stored.
     issued: u64,
     /// While there are any, the file keeps what was reached before them, so that the newer store can be put back.
@@ -43,7 +43,7 @@ struct State {
 
 /// How far a store has got.
 #[derive(Debug, Clone, Copy, Serialize, Deserialize)]
-struct Reached {
+struct StoreProgress {
     write: u64,
     log: LogPosition,
 }
@@ -85,7 +85,8 @@ impl History {
             Err(error) => return Err(failed(error)),
         };
         // A power cut can leave a new file empty.
-        let before: Option<Reached> = bytes.as_ref().and_then(|it| canonical::from_slice(it.trim_ascii_end()).ok());
+        let before: Option<StoreProgress> =
+            bytes.as_ref().and_then(|it| canonical::from_slice(it.trim_ascii_end()).ok());
         if let Some(before) = before.filter(|before| before.write > write) {
             let reached = if before.log.incarnation < log.incarnation { log } else { before.log };
             undeclared.push(LostWrites { reached, kept: log.size });
@@ -93,7 +94,7 @@ impl History {
         let is_kept = bytes.is_some() || connection.dialect() == Dialect::Postgres;
         let file = is_kept.then(|| private().open(&path)).transpose().map_err(failed)?;
         let issued = before.map_or(write, |before| before.write.max(write));
-        *self.state() = Some(State { seen: Reached { write, log }, issued, undeclared, path, file });
+        *self.state() = Some(State { seen: StoreProgress { write, log }, issued, undeclared, path, file });
         Ok(())
     }
 
@@ -211,7 +212,7 @@ pub(crate) async fn commit_as(connection: &mut Connection, write: u64) -> Result
     commit.execute(connection).await.map(drop)
 }
 
-fn write(file: &File, reached: Reached) -> io::Result<()> {
+fn write(file: &File, reached: StoreProgress) -> io::Result<()> {
     let mut bytes = canonical::to_vec(&reached);
     bytes.resize(FILE_BYTES, b' ');
     file.write_all_at(&bytes, 0)

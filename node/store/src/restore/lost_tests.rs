@@ -8,7 +8,8 @@ use super::*;
 use crate::recalls::RecallError;
 use crate::records::{LostVersion, NewRecord, NewShare, RecordError, Revision, StoredShare};
 use crate::sharing::outbox::{
-    Decided, DeliveryCandidate, HeldDecisions, HeldRecord, PartyAccess, PartyPosition, ReleasedChange, Restored,
+    DeliveryCandidate, HeldDecisions, HeldRecord, PartyAccess, PartyPosition, ReleaseDecision, ReleasedChange,
+    RestoreMark,
 };
 use crate::test_store::{FEDERATION, TestStore, at, draft, member, open_copy, record, revision, version};
 
@@ -19,8 +20,12 @@ async fn told(test: &TestStore, party: MemberId) -> Vec<(u64, RecordId, bool)> {
         c.share.is_some().then_some(PartyAccess { level: ReleaseLevel::Read, shown: None, until: None })
     };
     let queued = outbox.pending(party, None, 100).await.unwrap();
-    let decided =
-        queued.iter().map(|c| Decided { record: c.record, ticket: c.ticket, version: c.version, access: access(c) });
+    let decided = queued.iter().map(|c| ReleaseDecision {
+        record: c.record,
+        ticket: c.ticket,
+        version: c.version,
+        access: access(c),
+    });
     let released = outbox.release(party, decided.collect(), usize::MAX, at(50)).await.unwrap();
     released.iter().map(|n| (n.number, n.record, n.change != ReleasedChange::Retract)).collect()
 }
@@ -155,7 +160,7 @@ async fn a_restored_store_withholds_records_until_they_are_known_or_shared_again
     for n in 1..4 {
         test.share(n, n, &["DE", "CA"]).await;
     }
-    let restored = Some(Restored { incarnation: 2, at: at(2) });
+    let restored = Some(RestoreMark { incarnation: 2, at: at(2) });
     outbox.resume_after_unknown(de, arrival(7, vec![1]), restored).await.unwrap();
     assert_eq!(paused(outbox, de, &records(&[1, 2, 3, 4])).await, records(&[1, 2, 3]));
     assert_eq!(paused(outbox, member("CA"), &records(&[1, 2, 3, 4])).await, records(&[]));
@@ -190,7 +195,7 @@ async fn a_party_at_a_known_position_keeps_its_records_and_the_others_are_withhe
     outbox.enqueue(de, record("FR", 2)).await.unwrap();
     test.share(3, 3, &["DE", "CA"]).await;
     test.share(4, 4, &["DE", "CA"]).await;
-    let restored = Restored { incarnation: 2, at: at(2) };
+    let restored = RestoreMark { incarnation: 2, at: at(2) };
     outbox.resume_after_known(de, arrival(2, vec![1]), restored).await.unwrap();
     let kept_back: BTreeSet<RecordId> = all.iter().copied().skip(1).take(3).collect();
     assert_eq!(paused(outbox, de, &all).await, kept_back);
@@ -222,7 +227,7 @@ async fn records_withheld_from_a_party_that_cannot_answer_are_listed() {
     let test = TestStore::with_drafts(1).await;
     let (outbox, de, ca) = (test.store.outbox(), member("DE"), member("CA"));
     test.share(1, 1, &["DE", "CA"]).await;
-    let restored = Restored { incarnation: 2, at: at(2) };
+    let restored = RestoreMark { incarnation: 2, at: at(2) };
     let silent = |number| PartyPosition { number, cursor: vec![1], cannot_say: true };
     outbox.resume_after_unknown(de, silent(7), Some(restored)).await.unwrap();
     outbox.resume_after_known(ca, silent(0), restored).await.unwrap();
@@ -348,7 +353,10 @@ async fn a_reported_version_that_the_store_lacks_ends_the_shares_and_keeps_their
         .await
         .unwrap();
     told(&test, de).await;
-    outbox.resume_after_unknown(de, arrival(9, vec![1]), Some(Restored { incarnation: 2, at: at(55) })).await.unwrap();
+    outbox
+        .resume_after_unknown(de, arrival(9, vec![1]), Some(RestoreMark { incarnation: 2, at: at(55) }))
+        .await
+        .unwrap();
     let mut held = held_by(&[1, 2]);
     held[0].version = version(11);
     outbox.note_held(de, held, HeldDecisions::default(), at(60)).await.unwrap();
@@ -377,7 +385,10 @@ async fn links_to_a_record_that_is_no_longer_withheld_are_decided_again() {
     let test = TestStore::with_drafts(1).await;
     let (outbox, de, target) = (test.store.outbox(), member("DE"), record("FR", 1));
     test.share(1, 1, &["DE"]).await;
-    outbox.resume_after_unknown(de, arrival(7, vec![1]), Some(Restored { incarnation: 2, at: at(2) })).await.unwrap();
+    outbox
+        .resume_after_unknown(de, arrival(7, vec![1]), Some(RestoreMark { incarnation: 2, at: at(2) }))
+        .await
+        .unwrap();
     let evidence = test.evidence_on(target, &["DE"]).await;
     told(&test, de).await;
     assert_eq!(outbox.pending(de, None, 10).await.unwrap(), []);

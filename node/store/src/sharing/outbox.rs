@@ -32,12 +32,12 @@ use tokio::sync::watch;
 pub use handle::Outbox;
 pub use holders::SentCopy;
 pub use last_items::LastItem;
-pub use restore_pause::Restored;
+pub use restore_pause::RestoreMark;
 pub use resume::{PartyPosition, ResumePoint};
 pub use types::Release;
 pub use types::{
-    Decided, DeliveryCandidate, HeldDecisions, HeldRecord, Lag, Numbered, OutboxError, PartyAccess, Receipt,
-    ReleasedChange,
+    DeliveryCandidate, HeldDecisions, HeldRecord, Lag, NumberedChange, OutboxError, PartyAccess, Receipt,
+    ReleaseDecision, ReleasedChange,
 };
 
 use crate::boxed::boxed;
@@ -215,10 +215,10 @@ impl Outbox {
     pub async fn release(
         &self,
         party: MemberId,
-        decisions: Vec<Decided>,
+        decisions: Vec<ReleaseDecision>,
         limit: usize,
         at: Timestamp,
-    ) -> Result<Vec<Numbered>, StoreError> {
+    ) -> Result<Vec<NumberedChange>, StoreError> {
         let database = self.database.changing(decisions.iter().map(|decided| decided.record));
         database.write(move |connection| Box::pin(release::release(connection, party, decisions, limit, at))).await
     }
@@ -242,7 +242,7 @@ impl Outbox {
         party: MemberId,
         number: u64,
         limit: usize,
-    ) -> Result<Vec<Numbered>, StoreError> {
+    ) -> Result<Vec<NumberedChange>, StoreError> {
         release::released_after(&mut self.database.read().await?, party, number, limit).await
     }
 
@@ -252,7 +252,7 @@ impl Outbox {
     /// # Errors
     /// There is no such number, or the database failed.
     #[boxed]
-    pub async fn rewrite_as_retraction(&self, party: MemberId, number: u64) -> Result<Numbered, OutboxError> {
+    pub async fn rewrite_as_retraction(&self, party: MemberId, number: u64) -> Result<NumberedChange, OutboxError> {
         let rewritten = self
             .database
             .write(move |connection| Box::pin(release::rewrite_as_retraction(connection, party, number)))

@@ -24,7 +24,7 @@ pub(crate) type Pair = (RecordId, MemberId);
 
 /// What events have led to.
 #[derive(Debug, Default)]
-pub(crate) struct Applied {
+pub(crate) struct AppliedEvents {
     /// The pairs whose rows differ from before.
     pub(crate) changed: BTreeSet<Pair>,
     pub(crate) queued: BTreeSet<Pair>,
@@ -40,8 +40,8 @@ pub(crate) async fn apply(
     connection: &mut Connection,
     sealer: &Sealer,
     events: Vec<(Pair, ShareEvent)>,
-) -> Result<Applied, StoreError> {
-    let mut applied = Applied::default();
+) -> Result<AppliedEvents, StoreError> {
+    let mut applied = AppliedEvents::default();
     if events.is_empty() {
         return Ok(applied);
     }
@@ -70,7 +70,7 @@ pub(crate) async fn apply_to_party(
     party: MemberId,
     records: impl IntoIterator<Item = RecordId>,
     event: ShareEvent,
-) -> Result<Applied, StoreError> {
+) -> Result<AppliedEvents, StoreError> {
     let events = records.into_iter().map(|record| ((record, party), event.clone())).collect();
     apply(connection, sealer, events).await
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use comity_core::list::Ballot;
 use comity_core::{Marking, RecordId, SpiffeId};
 use comity_store::records::RecordState;
-use comity_store::records::untabled::{Untabled, UntabledGroup};
+use comity_store::records::untabled::{UntabledGroup, UntabledProposal};
 
 use crate::error::{AppError, InternalError};
 use crate::records::ROWS_PER_PAGE;
@@ -92,7 +92,7 @@ impl RecordEditor {
         &self,
         person: &SpiffeId,
         group: &UntabledGroup,
-        mut proposals: Vec<Untabled>,
+        mut proposals: Vec<UntabledProposal>,
     ) -> Result<Vec<RecordId>, AppError> {
         proposals.retain(|(id, written)| self.visibility.may_see_own_version(person, *id, &group.marking, *written));
         let visible: Vec<RecordId> = proposals.into_iter().map(|(id, _)| id).collect();

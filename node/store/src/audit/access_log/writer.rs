@@ -13,7 +13,7 @@ use crate::audit::access_log::{incarnation, segments, state};
 use crate::copies::unconfirmed;
 use crate::database::columns::sql_int;
 use crate::database::sql::{Value, insert_rows_and, query};
-use crate::database::{Connection, Database, Writing};
+use crate::database::{Connection, Database, WriteTransaction};
 use crate::error::StoreError;
 use crate::restore::history::LogPosition;
 
@@ -78,7 +78,7 @@ impl Writer {
     }
 
     /// Begins the next transaction. It needs no task of its own, because nobody cancels this one.
-    async fn begin(&mut self) -> Result<Writing, AccessLogError> {
+    async fn begin(&mut self) -> Result<WriteTransaction, AccessLogError> {
         if self.is_uncertain {
             self.read_again().await?;
         }
@@ -88,7 +88,11 @@ impl Writer {
     }
 
     /// Writes the leaves. Returns the number of the first one.
-    async fn commit(&mut self, mut writing: Writing, leaves: Vec<PreparedLeaf>) -> Result<u64, AccessLogError> {
+    async fn commit(
+        &mut self,
+        mut writing: WriteTransaction,
+        leaves: Vec<PreparedLeaf>,
+    ) -> Result<u64, AccessLogError> {
         let first = self.frontier.size();
         let mut frontier = self.frontier.clone();
         let mut batch = Batch { first, ..Batch::default() };

@@ -5,7 +5,7 @@ use comity_core::{MemberId, RecordId, Timestamp};
 
 use super::handle::Outbox;
 use super::release;
-use super::types::Numbered;
+use super::types::NumberedChange;
 use crate::boxed::boxed;
 use crate::database::columns::{self, sql_limit};
 use crate::database::sql::query;
@@ -44,7 +44,7 @@ impl Outbox {
         party: MemberId,
         records: Vec<RecordId>,
         at: Timestamp,
-    ) -> Result<Vec<Numbered>, StoreError> {
+    ) -> Result<Vec<NumberedChange>, StoreError> {
         if records.is_empty() {
             return Ok(Vec::new());
         }

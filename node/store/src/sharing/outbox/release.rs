@@ -6,7 +6,7 @@ use comity_core::sharing::release::ReleaseLevel;
 use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 
-use super::types::{Decided, Numbered, OutboxError, ReleasedChange};
+use super::types::{NumberedChange, OutboxError, ReleaseDecision, ReleasedChange};
 use super::{clock, queue};
 use crate::database::Connection;
 use crate::database::columns::{self, sql_int, sql_limit};
@@ -35,10 +35,10 @@ struct Last {
 pub(super) async fn release(
     connection: &mut Connection,
     party: MemberId,
-    decisions: Vec<Decided>,
+    decisions: Vec<ReleaseDecision>,
     limit: usize,
     at: Timestamp,
-) -> Result<Vec<Numbered>, StoreError> {
+) -> Result<Vec<NumberedChange>, StoreError> {
     let tickets = decisions.iter().map(|decided| (decided.record, decided.ticket)).collect();
     let valid = still_valid(connection, party, tickets).await?;
     let last_changes = last_released(connection, party, decisions.iter().map(|decided| decided.record)).await?;
@@ -77,7 +77,7 @@ pub(super) async fn release(
         number += 1;
         let until = decided.access.and_then(|access| access.until);
         rows.push(row(party, number, decided.record, change, until, at));
-        released.push(Numbered { number, record: decided.record, change, superseded: false });
+        released.push(NumberedChange { number, record: decided.record, change, superseded: false });
     }
     unqueue(connection, party, &taken).await?;
     for (number, end) in ends {
@@ -99,12 +99,12 @@ pub(super) async fn retract(
     party: MemberId,
     records: Vec<RecordId>,
     at: Timestamp,
-) -> Result<Vec<Numbered>, StoreError> {
+) -> Result<Vec<NumberedChange>, StoreError> {
     let before = queue::last_number(connection, party).await?;
     let change = ReleasedChange::Retract;
     let numbers = records.into_iter().zip(before + 1..);
     let released =
-        Vec::from_iter(numbers.map(|(record, number)| Numbered { number, record, change, superseded: false }));
+        Vec::from_iter(numbers.map(|(record, number)| NumberedChange { number, record, change, superseded: false }));
     let rows = released.iter().map(|it| row(party, it.number, it.record, change, None, at)).collect();
     insert_numbered(connection, party, rows, before + released.len() as u64).await?;
     Ok(released)
@@ -275,7 +275,7 @@ pub(super) async fn released_after(
     party: MemberId,
     number: u64,
     limit: usize,
-) -> Result<Vec<Numbered>, StoreError> {
+) -> Result<Vec<NumberedChange>, StoreError> {
     let rows = query(
         "SELECT i.number, i.record, i.version, i.level, i.shown,
              (SELECT MAX(l.number) FROM outbox_item l WHERE l.record = i.record AND l.party = i.party) AS latest
@@ -289,7 +289,7 @@ pub(super) async fn released_after(
     rows.iter().map(numbered).collect()
 }
 
-fn numbered(row: &Row) -> Result<Numbered, StoreError> {
+fn numbered(row: &Row) -> Result<NumberedChange, StoreError> {
     let number = columns::count(row, "number")?;
     let change = match columns::text_if_any(row, "level")? {
         None => ReleasedChange::Retract,
@@ -300,14 +300,14 @@ fn numbered(row: &Row) -> Result<Numbered, StoreError> {
         },
     };
     let superseded = columns::count(row, "latest")? > number;
-    Ok(Numbered { number, record: columns::parsed(row, "record")?, change, superseded })
+    Ok(NumberedChange { number, record: columns::parsed(row, "record")?, change, superseded })
 }
 
 pub(super) async fn rewrite_as_retraction(
     connection: &mut Connection,
     party: MemberId,
     number: u64,
-) -> Result<Numbered, OutboxError> {
+) -> Result<NumberedChange, OutboxError> {
     let found = released_after(connection, party, number.saturating_sub(1), 1).await?;
     let Some(mut item) = found.into_iter().find(|item| item.number == number) else {
         let last_number = queue::last_number(connection, party).await?;

@@ -37,7 +37,7 @@ pub(crate) const COUNTS: &str = "SELECT s.party, COUNT(*) AS n FROM share s JOIN
 
 /// When a store was restored from a copy or created anew.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Restored {
+pub struct RestoreMark {
     /// The incarnation of the access log that began then.
     pub incarnation: u64,
     /// Everything that was shared before this time comes from the copy.
@@ -147,7 +147,7 @@ pub(super) async fn pause_after_restore(
     connection: &mut Connection,
     sealer: &Sealer,
     party: MemberId,
-    restored: Restored,
+    restored: RestoreMark,
     released_up_to: u64,
 ) -> Result<(), StoreError> {
     let row = query("SELECT incarnation FROM outbox_taken_up WHERE party = $1")

@@ -11,7 +11,7 @@ use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
 use crate::sharing::outbox::handle::Outbox;
 use crate::sharing::outbox::held;
-use crate::sharing::outbox::restore_pause::{self, Restored};
+use crate::sharing::outbox::restore_pause::{self, RestoreMark};
 use crate::sharing::outbox::types::{HeldDecisions, HeldRecord};
 use crate::sharing::outbox::{holders, queue};
 
@@ -86,7 +86,7 @@ impl Outbox {
         &self,
         party: MemberId,
         arrival: PartyPosition,
-        restored: Option<Restored>,
+        restored: Option<RestoreMark>,
     ) -> Result<(), StoreError> {
         let sealer = self.sealer.clone();
         self.database
@@ -105,7 +105,7 @@ impl Outbox {
         &self,
         party: MemberId,
         arrival: PartyPosition,
-        restored: Restored,
+        restored: RestoreMark,
     ) -> Result<(), StoreError> {
         let sealer = self.sealer.clone();
         self.database
@@ -178,7 +178,7 @@ async fn resume_after_unknown(
     sealer: &Sealer,
     party: MemberId,
     arrival: PartyPosition,
-    restored: Option<Restored>,
+    restored: Option<RestoreMark>,
 ) -> Result<(), StoreError> {
     let PartyPosition { number, cursor, cannot_say } = arrival;
     if let Some(restored) = restored {
@@ -218,7 +218,7 @@ async fn resume_after_known(
     sealer: &Sealer,
     party: MemberId,
     arrival: PartyPosition,
-    restored: Restored,
+    restored: RestoreMark,
 ) -> Result<(), StoreError> {
     restore_pause::pause_after_restore(connection, sealer, party, restored, arrival.number).await?;
     queue::tickets(connection, party, 0).await?;

@@ -8,10 +8,11 @@ use crate::test_store::{TestStore, at, member, record, version};
 mod model;
 
 /// Decides everything that is queued for DE in the same way.
-async fn pull(outbox: &Outbox, version: VersionId, level: Option<ReleaseLevel>) -> Vec<Numbered> {
+async fn pull(outbox: &Outbox, version: VersionId, level: Option<ReleaseLevel>) -> Vec<NumberedChange> {
     let queued = outbox.pending(member("DE"), None, 100).await.unwrap();
     let access = level.map(|level| PartyAccess { level, shown: None, until: None });
-    let decided = queued.iter().map(|q| Decided { record: q.record, ticket: q.ticket, version, access }).collect();
+    let decided =
+        queued.iter().map(|q| ReleaseDecision { record: q.record, ticket: q.ticket, version, access }).collect();
     outbox.release(member("DE"), decided, usize::MAX, at(1)).await.unwrap()
 }
 
@@ -27,7 +28,7 @@ async fn a_denied_record_gets_no_number_and_a_revoked_one_is_retracted_once() {
     outbox.enqueue(de, id).await.unwrap();
     let sent = pull(outbox, version(1), Some(ReleaseLevel::Discover)).await;
     let upsert = ReleasedChange::Upsert { version: version(1), level: ReleaseLevel::Discover, shown: None };
-    assert_eq!(sent, [Numbered { number: 1, record: id, change: upsert, superseded: false }]);
+    assert_eq!(sent, [NumberedChange { number: 1, record: id, change: upsert, superseded: false }]);
     outbox.enqueue(de, id).await.unwrap();
     assert_eq!(pull(outbox, version(1), Some(ReleaseLevel::Discover)).await, [], "it holds that already");
     outbox.enqueue(de, id).await.unwrap();
@@ -50,7 +51,7 @@ async fn an_outdated_decision_releases_nothing() {
     // The proposal is withdrawn between the decision and the release.
     outbox.enqueue(de, id).await.unwrap();
     let access = Some(PartyAccess { level: ReleaseLevel::Read, shown: None, until: None });
-    let decided = Decided { record: id, ticket, version: version(1), access };
+    let decided = ReleaseDecision { record: id, ticket, version: version(1), access };
     assert_eq!(outbox.release(de, vec![decided.clone()], usize::MAX, at(1)).await.unwrap(), []);
     assert_eq!(outbox.pending(de, None, 10).await.unwrap().len(), 1, "it waits for a fresh decision");
     assert_eq!(pull(outbox, version(1), None).await, []);
@@ -131,7 +132,7 @@ async fn an_access_that_has_ended_is_decided_again() {
     outbox.requeue_party(de, vec![record("FR", 1), record("FR", 2)]).await.unwrap();
     let queued = outbox.pending(de, None, 10).await.unwrap();
     let until = |n| (n == 1).then(|| at(50));
-    let decided = queued.iter().zip(1..).map(|(q, n)| Decided {
+    let decided = queued.iter().zip(1..).map(|(q, n)| ReleaseDecision {
         record: q.record,
         ticket: q.ticket,
         version: q.version,
@@ -156,7 +157,7 @@ async fn changed_terms_are_sent_and_equal_ones_are_not() {
         outbox.enqueue(de, id).await.unwrap();
         let ticket = outbox.pending(de, None, 10).await.unwrap()[0].ticket;
         let access = Some(PartyAccess { level: ReleaseLevel::Read, shown, until: None });
-        let decided = Decided { record: id, ticket, version: version(1), access };
+        let decided = ReleaseDecision { record: id, ticket, version: version(1), access };
         assert_eq!(outbox.release(de, vec![decided], usize::MAX, at(1)).await.unwrap().len(), told, "{shown:?}");
     }
 }
@@ -240,7 +241,7 @@ async fn links_to_a_record_are_decided_again_when_its_terms_change() {
         let queued = outbox.pending(de, None, 10).await.unwrap();
         let access = level.map(|level| PartyAccess { level, shown: shown.map(|n| Hex32([n; 32])), until: None });
         let decided =
-            |q: &DeliveryCandidate| Decided { record: q.record, ticket: q.ticket, version: version(1), access };
+            |q: &DeliveryCandidate| ReleaseDecision { record: q.record, ticket: q.ticket, version: version(1), access };
         outbox.release(de, queued.iter().map(decided).collect(), usize::MAX, at(1)).await.unwrap().len()
     };
     assert_eq!(tell(Some(ReleaseLevel::Read), Some(1)).await, 2);
@@ -263,7 +264,7 @@ async fn records_over_the_limit_of_a_release_stay_queued() {
     }
     let queued = outbox.pending(de, None, 10).await.unwrap();
     let access = |n| (n != 1).then_some(PartyAccess { level: ReleaseLevel::Read, shown: None, until: None });
-    let decided = (0..).zip(&queued).map(|(n, q)| Decided {
+    let decided = (0..).zip(&queued).map(|(n, q)| ReleaseDecision {
         record: q.record,
         ticket: q.ticket,
         version: version(1),
@@ -284,7 +285,7 @@ async fn a_later_end_replaces_one_that_has_passed() {
     let tell = async |until: Option<i64>| {
         let ticket = outbox.pending(de, None, 10).await.unwrap()[0].ticket;
         let access = Some(PartyAccess { level: ReleaseLevel::Read, shown: None, until: until.map(at) });
-        let decided = Decided { record: id, ticket, version: version(1), access };
+        let decided = ReleaseDecision { record: id, ticket, version: version(1), access };
         outbox.release(de, vec![decided], usize::MAX, at(1)).await.unwrap().len()
     };
     outbox.enqueue(de, id).await.unwrap();

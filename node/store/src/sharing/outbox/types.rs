@@ -16,7 +16,7 @@ use crate::error::StoreError;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct DeliveryCandidate {
     pub record: RecordId,
-    /// Copy this into [`Decided`]. The decision counts only if the record was not queued again since. 0 if the record is not queued.
+    /// Copy this into [`ReleaseDecision`]. The decision counts only if the record was not queued again since. 0 if the record is not queued.
     pub ticket: u64,
     /// The present version, which is to be decided on.
     pub version: VersionId,
@@ -87,7 +87,7 @@ impl fmt::Debug for SealedDocuments {
 
 /// The decision on a queued record.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Decided {
+pub struct ReleaseDecision {
     pub record: RecordId,
     /// From [`DeliveryCandidate`].
     pub ticket: u64,
@@ -118,7 +118,7 @@ pub struct Release {
 
 /// A numbered change for a party.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Numbered {
+pub struct NumberedChange {
     /// Each party has its own numbers, from 1 without gaps.
     pub number: u64,
     pub record: RecordId,

@@ -64,7 +64,7 @@ struct Receiver {
 }
 
 impl Receiver {
-    fn store(&mut self, items: &[Numbered]) {
+    fn store(&mut self, items: &[NumberedChange]) {
         for item in items {
             if item.number <= self.last_number {
                 continue;
@@ -103,17 +103,17 @@ impl World<'_> {
         self.outbox.enqueue(party, record).await.unwrap();
     }
 
-    async fn decide(&self, party: MemberId, limit: usize) -> Vec<Decided> {
+    async fn decide(&self, party: MemberId, limit: usize) -> Vec<ReleaseDecision> {
         let queued = self.outbox.pending(party, None, limit).await.unwrap();
         let decided = queued.into_iter().map(|DeliveryCandidate { record, ticket, .. }| {
             let (version, level) = self.may(party, record);
             let access = level.map(|level| PartyAccess { level, shown: None, until: None });
-            Decided { record, ticket, version, access }
+            ReleaseDecision { record, ticket, version, access }
         });
         decided.collect()
     }
 
-    async fn release(&mut self, party: MemberId, decided: Vec<Decided>, arrives: bool) {
+    async fn release(&mut self, party: MemberId, decided: Vec<ReleaseDecision>, arrives: bool) {
         let items = self.outbox.release(party, decided, usize::MAX, at(1)).await.unwrap();
         for item in &items {
             // A party never learns of records that it was never allowed to have, not even by a retraction.
