@@ -134,7 +134,7 @@ impl Config {
         self.sealed.readable(&self.store.key_file)
     }
 
-    fn under(mut self, folder: &Path) -> Self {
+    fn resolve_paths(mut self, folder: &Path) -> Self {
         self.sealed = SealedKeys::in_folder(folder);
         for path in [
             &mut self.data_dir,
@@ -153,19 +153,19 @@ impl Config {
             tls.key = folder.join(&tls.key);
         }
         if let Some(console) = &mut self.console {
-            console.under(folder);
+            console.resolve_paths(folder);
         }
         if let Some(metrics) = &mut self.metrics {
-            metrics.under(folder);
+            metrics.resolve_paths(folder);
         }
         if let Some(backup) = &mut self.backup {
             backup.dir = folder.join(&backup.dir);
         }
         if let Some(renewal) = &mut self.renewal {
-            renewal.under(folder);
+            renewal.resolve_paths(folder);
         }
         if let Some(notify) = &mut self.notify {
-            notify.under(folder);
+            notify.resolve_paths(folder);
         }
         let optional = [
             &mut self.bootstrap,

@@ -92,11 +92,11 @@ impl LogStore {
         let opened = open::open(folder.clone(), owner).await?;
         let archives = Archives::new(folder, opened.archives);
         let (commands, first) = opened.purged.as_ref().map_or((0, 0), |purged| (purged.commands, purged.end()));
-        let leaves = Leaves::above(commands, first);
+        let leaves = Leaves::starting_at(commands, first);
         let state = Arc::new(Mutex::new(State {
             vote: opened.vote,
             committed: opened.committed,
-            recent: RecentEntries::above(opened.last.as_ref().map_or(0, |id| id.index + 1)),
+            recent: RecentEntries::starting_at(opened.last.as_ref().map_or(0, |id| id.index + 1)),
             first,
             last: opened.last,
             purged: opened.purged.as_ref().map(|purged| purged.last),
@@ -128,7 +128,7 @@ impl LogStore {
         let state = disk.open(owner);
         let purged_before = disk.purged();
         let (commands, first) = purged_before.as_ref().map_or((0, 0), |purged| (purged.commands, purged.end()));
-        let leaves = Leaves::above(commands, first);
+        let leaves = Leaves::starting_at(commands, first);
         let state = Arc::new(Mutex::new(state));
         let (writer, queue) = mpsc::channel(QUEUE_MAX_WRITES);
         tokio::spawn(memory::run(disk.clone(), queue, Arc::clone(&state), leaves.clone()));

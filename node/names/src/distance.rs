@@ -1,4 +1,4 @@
-//! The cost of the edits between two sounds. Those that transliterations often make are cheap.
+//! Weighted Damerau-Levenshtein distance between phonetic keys. Edits that transliterations often make are cheap.
 
 use std::sync::LazyLock;
 
@@ -33,7 +33,7 @@ static REPLACED: LazyLock<[[f32; 32]; 32]> = LazyLock::new(|| {
     std::array::from_fn(|a| std::array::from_fn(|b| cost(0x60 | a as u8, 0x60 | b as u8)))
 });
 
-fn added(sound: &[u8], at: usize) -> f32 {
+fn insertion_cost(sound: &[u8], at: usize) -> f32 {
     let has_vowel = |at: usize| sound.get(at).copied().is_some_and(is_vowel);
     match sound.get(at) {
         Some(b'i') if has_vowel(at + 1) || has_vowel(at.wrapping_sub(1)) => ADDED_GLIDE,
@@ -53,11 +53,11 @@ pub(crate) fn between(a: &[u8], b: &[u8], limit: f32) -> Option<f32> {
     let mut rows = [[0.0; MAX_PHONEMES + 1]; 4];
     let [mut older, mut last, mut row, added_to_b] = rows.each_mut();
     for j in 0..b.len() {
-        added_to_b[j] = added(b, j);
+        added_to_b[j] = insertion_cost(b, j);
         last[j + 1] = last[j] + added_to_b[j];
     }
     for i in 0..a.len() {
-        let (added_to_a, replaced) = (added(a, i), &REPLACED[usize::from(a[i] & 31)]);
+        let (added_to_a, replaced) = (insertion_cost(a, i), &REPLACED[usize::from(a[i] & 31)]);
         row[0] = last[0] + added_to_a;
         let mut best = row[0];
         for j in 0..b.len() {

@@ -46,7 +46,7 @@ struct SourceFingerprint {
 impl WatchedList {
     pub(super) async fn open(source: Source, session: &mut Session<'_>) -> Result<Self, Failure> {
         let now = comity_system::now();
-        let seen = source.look(now);
+        let seen = source.fingerprint(now);
         let (list, about_proof) = source.read(None, now, session).await?;
         Ok(Self { source, list, former: Vec::new(), about_proof, tried: seen.clone(), looked: seen, failure: None })
     }
@@ -56,7 +56,7 @@ impl WatchedList {
     pub(super) async fn renew(&mut self, session: &mut Session<'_>) -> bool {
         let now = comity_system::now();
         self.list.info.update_age(now);
-        let seen = self.source.look(now);
+        let seen = self.source.fingerprint(now);
         let is_steady = std::mem::replace(&mut self.looked, seen.clone()) == seen;
         let is_due = seen != self.tried || self.failure.as_ref().is_some_and(|(_, at)| at.elapsed() >= RETRY_AFTER);
         if !(is_steady && is_due) {
@@ -90,7 +90,7 @@ impl WatchedList {
 }
 
 impl Source {
-    fn look(&self, now: Timestamp) -> SourceFingerprint {
+    fn fingerprint(&self, now: Timestamp) -> SourceFingerprint {
         let files = match self {
             Self::Folder(Folder { dir, .. }, _) => vec![dir.join(INDEX), dir.join("proof.json")],
             Self::File(file) => file.files(),
@@ -131,7 +131,7 @@ impl Source {
                 let path = file.path.clone();
                 let is_official = file.format != ListFormat::Spreadsheet;
                 let list = off_thread(move || lists::read(&file, now)).await??;
-                match served.and_then(|(served, former)| setback(&list, served, former, is_official)) {
+                match served.and_then(|(served, former)| replacement_problem(&list, served, former, is_official)) {
                     Some(problem) => Err(refused(&path, &problem)),
                     None => Ok((list, Vec::new())),
                 }
@@ -141,7 +141,7 @@ impl Source {
 }
 
 /// Why a file may not replace the list in use. A firm may shorten its own list, and undo a change.
-fn setback(list: &List, served: &List, former: &[ListContent], is_official: bool) -> Option<String> {
+fn replacement_problem(list: &List, served: &List, former: &[ListContent], is_official: bool) -> Option<String> {
     if let Some(LostSource { name, rows, before }) = list.lost_source(served) {
         return Some(format!("has only {rows} of the {before} rows of its source `{name}`"));
     }

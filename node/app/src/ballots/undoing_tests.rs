@@ -190,7 +190,7 @@ async fn a_dismissal_goes_with_its_annulled_entry_and_does_not_return_with_a_bac
     let node = TestNode::with_rules(3).await;
     import(&node, &[("7", "VERIK, Tolan", "2020-02-03")]).await;
     let entry = listed(&node, &["VERIK, Tolan"], Some("7")).await;
-    let report = node.official_lists.survey(&operator()).await.unwrap().report;
+    let report = node.official_lists.find_gaps(&operator()).await.unwrap().report;
     let gap = report.gaps.into_iter().find(|gap| gap.entry.as_ref() == Some(&entry)).unwrap();
     node.official_lists.judge_gaps(&operator(), &[gap.id], "Verik has none.".into(), false).await.unwrap();
     let dismissed = node.official_lists.dismissed_gaps(&operator()).await.unwrap().remove(0).gap;

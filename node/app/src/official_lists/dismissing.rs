@@ -60,7 +60,7 @@ impl OfficialLists {
         let mut violations = Violations::default();
         check_because(&because, &mut violations);
         violations.into_result()?;
-        let SurveyResult { report: Report { gaps, dismissed }, dismissed: valid, .. } = self.survey(author).await?;
+        let SurveyResult { report: Report { gaps, dismissed }, dismissed: valid, .. } = self.find_gaps(author).await?;
         let among = if reopen { dismissed } else { gaps };
         let among = BTreeMap::from_iter(among.iter().map(|gap| (gap.id, gap)));
         let mut notes = Vec::new();
@@ -92,7 +92,7 @@ impl OfficialLists {
     /// The store cannot be read.
     #[boxed]
     pub async fn dismissed_gaps(&self, person: &SpiffeId) -> Result<Vec<GapJudged>, AppError> {
-        let SurveyResult { dismissed: valid, report, subjects, .. } = self.survey(person).await?;
+        let SurveyResult { dismissed: valid, report, subjects, .. } = self.find_gaps(person).await?;
         let by_other_ids = report.dismissed.iter().flat_map(|gap| gap.known_as.iter().map(move |id| (*id, gap)));
         let by_own_id = report.dismissed.iter().map(|gap| (gap.id, gap));
         let gaps: BTreeMap<GapId, &Gap> = by_other_ids.chain(by_own_id).collect();

@@ -61,9 +61,9 @@ impl OfficialLists {
         // In this order, a measure that is attached meanwhile is either still waiting or no longer missing.
         let open = self.open_drafts(author).await?;
         if let GapDraftOptions::Replace(given) = drafting {
-            return self.replace_measures(author, (&self.survey(author).await?, &open), filter, given).await;
+            return self.replace_measures(author, (&self.find_gaps(author).await?, &open), filter, given).await;
         }
-        let surveyed = self.survey_of(author, filter).await?;
+        let surveyed = self.find_gaps_for(author, filter).await?;
         let (mut done, mut texts, mut measures) = (GapDrafts::default(), Vec::new(), Vec::new());
         let wanted = surveyed.wanted(&surveyed.report.gaps, filter);
         for gap in wanted.iter().copied() {

@@ -27,7 +27,7 @@ impl OfficialLists {
     #[boxed]
     pub async fn gaps(&self, person: &SpiffeId, filter: &GapFilter) -> Result<GapReport, AppError> {
         let drafted = self.open_drafts(person).await?;
-        let surveyed = self.survey_of(person, filter).await?;
+        let surveyed = self.find_gaps_for(person, filter).await?;
         let gaps = surveyed.wanted(&surveyed.report.gaps, filter).into_iter();
         let gaps = gaps.map(|gap| (gap.clone(), drafted.of(gap).map(str::to_owned))).collect();
         let dismissed = surveyed.wanted(&surveyed.report.dismissed, filter).len();

@@ -64,12 +64,12 @@ pub(crate) struct SurveyResult {
 }
 
 impl OfficialLists {
-    pub(crate) async fn survey(&self, person: &SpiffeId) -> Result<SurveyResult, AppError> {
-        self.survey_of(person, &GapFilter::default()).await
+    pub(crate) async fn find_gaps(&self, person: &SpiffeId) -> Result<SurveyResult, AppError> {
+        self.find_gaps_for(person, &GapFilter::default()).await
     }
 
     /// Kinds that the filter does not want may be left out.
-    pub(super) async fn survey_of(&self, person: &SpiffeId, filter: &GapFilter) -> Result<SurveyResult, AppError> {
+    pub(super) async fn find_gaps_for(&self, person: &SpiffeId, filter: &GapFilter) -> Result<SurveyResult, AppError> {
         let subjects = self.subjects().await?;
         let dismissed = self.times_of_dismissals(person).await?;
         let (members, now) = self.contributors();

@@ -32,7 +32,7 @@ impl OfficialLists {
     /// The lists cannot be read.
     #[boxed]
     pub async fn compare_measures(&self, person: &SpiffeId) -> Result<Vec<ComparedMeasure>, AppError> {
-        let surveyed = self.survey(person).await?;
+        let surveyed = self.find_gaps(person).await?;
         let own = self.members.member();
         let bases = BTreeMap::from_iter(surveyed.own_measures.iter().map(|basis| (basis.entry.as_ref(), basis)));
         let open = surveyed.report.gaps.iter().map(|gap| (gap, false));

@@ -108,7 +108,7 @@ impl OfficialLists {
     async fn find_own_gaps(&self, person: &SpiffeId) -> Result<OwnGaps, AppError> {
         let own = self.members.member();
         let members: BTreeSet<_> = self.consensus.read(|list| list.roster().voters().keys().copied().collect());
-        let surveyed = self.survey(person).await?;
+        let surveyed = self.find_gaps(person).await?;
         let mut gaps = of_member(&surveyed, own, &members);
         let Subjects { whose, retired, .. } = &surveyed.subjects;
         // A body that is a member itself attaches its own measures.

@@ -118,7 +118,7 @@ async fn the_notes_of_a_table_count_once_it_is_imported_without_added_columns() 
     joined.subject.notes = vec!["Makes sarin.".to_owned(), "Int. notes: our source says so".to_owned()];
     import_columns(&node, "GB", std::slice::from_ref(&joined), false).await;
     assert_eq!(tasks(&node).await, []);
-    let subjects = node.official_lists.survey(&operator()).await.unwrap().subjects;
+    let subjects = node.official_lists.find_gaps(&operator()).await.unwrap().subjects;
     let for_draft = node.official_lists.sources(&subjects, &[joined.record.clone()]).await.unwrap();
     assert_eq!(for_draft[0].subject.notes, ["Makes sarin."]);
 

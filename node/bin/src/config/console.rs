@@ -71,7 +71,7 @@ impl Console {
         self.card_settings().map(|(_, paths)| paths).concat()
     }
 
-    pub(super) fn under(&mut self, folder: &Path) {
+    pub(super) fn resolve_paths(&mut self, folder: &Path) {
         let cards =
             self.card_roots.iter_mut().chain(&mut self.card_intermediates).chain(&mut self.card_revocation_lists);
         for path in [&mut self.certificate, &mut self.key].into_iter().chain(&mut self.emblem).chain(cards) {

@@ -29,7 +29,7 @@ pub struct MetricsTls {
 }
 
 impl Metrics {
-    pub(super) fn under(&mut self, folder: &Path) {
+    pub(super) fn resolve_paths(&mut self, folder: &Path) {
         if let Some(MetricsTls { certificate, key, client_ca }) = &mut self.tls {
             for path in [certificate, key, client_ca] {
                 *path = folder.join(&*path);

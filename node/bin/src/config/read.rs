@@ -30,7 +30,7 @@ impl Config {
                 problem: format!("with {}: {}", overridden.join(", "), e.to_string().trim()),
             })?
         };
-        let config = config.under(path.parent().unwrap_or(Path::new(".")));
+        let config = config.resolve_paths(path.parent().unwrap_or(Path::new(".")));
         match config.check() {
             Ok(()) => Ok(config),
             Err((key, problem)) => Err(ConfigError::Value { path: path.to_owned(), key, problem }),

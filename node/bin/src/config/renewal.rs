@@ -23,7 +23,7 @@ impl Renewal {
     }
 
     /// The program is started in another folder, so its path must be absolute.
-    pub(super) fn under(&mut self, folder: &Path) {
+    pub(super) fn resolve_paths(&mut self, folder: &Path) {
         if let Some(program) = self.command.first_mut().filter(|program| !program.is_empty()) {
             let path = folder.join(&*program);
             *program = std::path::absolute(&path).unwrap_or(path).to_string_lossy().into_owned();

@@ -109,7 +109,7 @@ struct WatchedFiles {
 
 /// Checks the files until shutdown, and reloads all of them on the signal `asked`.
 pub(crate) async fn follow(in_force: ActiveSettings, mut asked: Signal, shutdown: CancellationToken) {
-    in_force.note_ends();
+    in_force.record_expiries();
     // The start reads the other files, but not these.
     in_force.reload(ReloadablePart::Policies, false, None).await;
     let mut looked: [WatchedFiles; ReloadablePart::ALL.len()] = Default::default();
@@ -177,7 +177,7 @@ impl ActiveSettings {
                 self.node.monitor.note_setting(setting, Some(warning));
             }
         }
-        self.note_ends();
+        self.record_expiries();
         refused
     }
 
@@ -203,7 +203,7 @@ impl ActiveSettings {
             return Err(ReloadError::OtherNode { path: path(), found, expected });
         }
         let verified = new.verify(&self.trust, self.node.members.member(), now());
-        self.unless_behind(verified, new.shares_authority_with(&old))
+        self.tolerate_if_behind(verified, new.shares_authority_with(&old))
             .map_err(|source| ReloadError::Certificate { path: path(), source })?;
         let news = format!("the certificate of {}, until {}", new.id(), new.valid_until(&self.trust));
         self.credentials.replace(new);
@@ -217,7 +217,7 @@ impl ActiveSettings {
             return Ok(None);
         }
         let verified = new.verify(&self.trust, self.node.members.member(), now());
-        self.unless_behind(verified, new.shares_authority_with(&self.credentials.load()))
+        self.tolerate_if_behind(verified, new.shares_authority_with(&self.credentials.load()))
             .map_err(|source| ReloadError::Certificate { path: files.certificate.clone(), source })?;
         let news = format!("the certificate for {}, until {}", new.names().join(", "), new.valid_until(&self.trust));
         shown.replace(new);
@@ -258,7 +258,7 @@ impl ActiveSettings {
 
     /// A node that is behind may not know its member's newer root yet. Then the chain in force lacks its root, too, and another certificate
     /// of the same issuer, with the same intermediates, is no worse.
-    fn unless_behind(&self, verified: Result<(), ChainError>, shares_authority: bool) -> Result<(), ChainError> {
+    fn tolerate_if_behind(&self, verified: Result<(), ChainError>, shares_authority: bool) -> Result<(), ChainError> {
         let is_behind = || self.credentials.load().verify(&self.trust, self.node.members.member(), now()).is_err();
         match verified {
             Err(fault) if fault.is_root_missing() && shares_authority && is_behind() => Ok(()),
@@ -266,7 +266,7 @@ impl ActiveSettings {
         }
     }
 
-    fn note_ends(&self) {
+    fn record_expiries(&self) {
         self.node.monitor.note_certificate_begin(self.credentials.load().not_before());
         self.node.monitor.note_end(Ends::Certificate, self.credentials.load().valid_until(&self.trust));
         if let Some(dns) = &self.dns {

@@ -28,7 +28,7 @@ pub(super) enum Place {
 
 impl Leaves {
     /// For a log of which `commands` leaves and all entries before `end` are purged.
-    pub(super) fn above(commands: u64, end: u64) -> Self {
+    pub(super) fn starting_at(commands: u64, end: u64) -> Self {
         Self(Arc::new(Mutex::new(Map { first: commands, indexes: VecDeque::new(), applied_end: end })))
     }
 

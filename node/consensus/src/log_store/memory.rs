@@ -92,7 +92,7 @@ impl SimulatedDisk {
         State {
             vote: disk.vote,
             committed: disk.committed,
-            recent: RecentEntries::above(last.as_ref().map_or(0, |id| id.index + 1)),
+            recent: RecentEntries::starting_at(last.as_ref().map_or(0, |id| id.index + 1)),
             first: disk.purged.as_ref().map_or(0, PurgedLog::end),
             last,
             purged,
@@ -183,7 +183,7 @@ impl SimulatedDisk {
             leaves.purged(purged.commands, purged.end());
             state.purged(purged.last);
         }
-        state.recent.durable(end);
+        state.recent.mark_durable(end);
     }
 }
 

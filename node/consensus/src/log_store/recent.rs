@@ -32,7 +32,7 @@ pub(super) fn entry_bytes(entry: &Entry) -> usize {
 
 impl RecentEntries {
     /// Without entries, for a log on the disk that ends before `end`.
-    pub(super) fn above(end: u64) -> Self {
+    pub(super) fn starting_at(end: u64) -> Self {
         Self { durable_end: end, ..Self::default() }
     }
 
@@ -55,7 +55,7 @@ impl RecentEntries {
     }
 
     /// Notes that the entries before `end` are on the disk, and drops the oldest if there are too many.
-    pub(super) fn durable(&mut self, end: u64) {
+    pub(super) fn mark_durable(&mut self, end: u64) {
         self.durable_end = self.durable_end.max(end);
         while self.bytes > KEEP_MAX_BYTES
             && let Some(entry) = self.entries.pop_front_if(|entry| entry.log_id.index < self.durable_end)

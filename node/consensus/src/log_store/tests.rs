@@ -179,7 +179,7 @@ async fn truncation_deletes_the_text() {
 #[tokio::test]
 async fn entries_leave_memory_only_once_they_are_durable() {
     let federation = Federation::new(3);
-    let mut recent = RecentEntries::above(0);
+    let mut recent = RecentEntries::starting_at(0);
     let large = |index| {
         let (mut submission, _) = federation.table(member("FR"), index);
         submission.public_text.as_mut().unwrap().bytes = vec![0; 256 * 1024];
@@ -188,9 +188,9 @@ async fn entries_leave_memory_only_once_they_are_durable() {
     for index in 0..40 {
         recent.push(large(index));
     }
-    recent.durable(0);
+    recent.mark_durable(0);
     assert_eq!(recent.first(), Some(0), "nothing is durable: nothing goes");
-    recent.durable(40);
+    recent.mark_durable(40);
     assert!(recent.first().unwrap() > 20, "{:?}", recent.first());
     assert_eq!(recent.range(35, 38).map(|entry| entry.log_id.index).collect::<Vec<_>>(), [35, 36, 37]);
     recent.truncate(36);

@@ -246,7 +246,7 @@ impl Writer {
                     self.leaves.purged(purged.commands, purged.end());
                     state.purged(purged.last);
                 }
-                state.recent.durable(self.end);
+                state.recent.mark_durable(self.end);
             }
             state.cutting -= u32::from(cutting);
             state.cuts += u64::from(cutting);

@@ -18,7 +18,7 @@ const SAVE: (&str, &str) = ("save", "csv");
 impl Table {
     /// The file, if it was requested. `name` is its name without `.csv`. The table must have all rows.
     pub(crate) fn saved(&self, visit: &RequestContext, name: &str) -> Option<PageContent> {
-        let is_wanted = visit.asked(SAVE.0) == SAVE.1;
+        let is_wanted = visit.query_value(SAVE.0) == SAVE.1;
         is_wanted.then(|| {
             let bytes = self.to_csv(visit.language).into_bytes();
             PageContent::file(File { name: format!("{name}.csv"), media_type: "text/csv; charset=utf-8", bytes })

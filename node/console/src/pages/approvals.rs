@@ -80,7 +80,7 @@ struct List {
 async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let filter = ApprovalFilter { decided: true, about: None };
-    let (approvals, token) = Approval::page(visit.node(), &filter, PAGE_SIZE, visit.asked(OLDER)).await?;
+    let (approvals, token) = Approval::page(visit.node(), &filter, PAGE_SIZE, visit.query_value(OLDER)).await?;
     let marking = HighestMarking::of_approvals(&approvals);
     let titles = visit.approval_sentences(&approvals).await;
     let rows = approvals.iter().zip(titles).map(|(approval, title)| {

@@ -81,7 +81,7 @@ struct List {
 async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let name = visit.searched();
-    let is_all = visit.asked("all") == "yes";
+    let is_all = visit.query_value("all") == "yes";
     let (mut ballots, more) = if is_all {
         Ballot::list(visit.node(), &BallotFilter { name: name.to_owned(), ..BallotFilter::default() }, ALL_MAX).await?
     } else {
@@ -92,7 +92,9 @@ async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
         ballots.iter().filter(|ballot| together::can_answer_in_set(visit, ballot, BallotClass::Listings)).count();
     let many = (unanswered > 1).then(|| Cell::button(words.answer_many, "/sets/votes"));
     // A search or a filter shows each ballot that it finds.
-    let rows = if is_all || [name, visit.asked("filter"), visit.asked("tag")].iter().any(|asked| !asked.is_empty()) {
+    let rows = if is_all
+        || [name, visit.query_value("filter"), visit.query_value("tag")].iter().any(|asked| !asked.is_empty())
+    {
         ballots.iter().map(|ballot| row::of(visit, ballot)).collect()
     } else {
         groups(ballots).iter().filter_map(|group| together::row_of(visit, group)).collect()

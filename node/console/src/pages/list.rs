@@ -121,9 +121,9 @@ struct List {
 
 async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
-    let is_all = visit.asked("all") == "yes";
-    let is_whole = SORT_AND_FILTER.iter().any(|name| !visit.asked(name).is_empty());
-    let (size, from) = if is_whole { (SORTED_MAX, "") } else { (PART, visit.asked(NextPage::TOKEN)) };
+    let is_all = visit.query_value("all") == "yes";
+    let is_whole = SORT_AND_FILTER.iter().any(|name| !visit.query_value(name).is_empty());
+    let (size, from) = if is_whole { (SORTED_MAX, "") } else { (PART, visit.query_value(NextPage::TOKEN)) };
     let (entries, token) = entry_search::page(visit, visit.searched(), is_all, size, from).await?;
     let columns = [words.name, words.status, words.measures, words.since];
     let caption = if is_all { words.all } else { words.listed };
@@ -131,7 +131,11 @@ async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (is_first, is_last) = (from.is_empty(), token.is_empty());
     let limit = if is_whole { words.too_many } else { words.in_parts };
     let part = |token: &str| {
-        let values = [("all", visit.asked("all")), (Search::NAME, visit.asked(Search::NAME)), (NextPage::TOKEN, token)];
+        let values = [
+            ("all", visit.query_value("all")),
+            (Search::NAME, visit.query_value(Search::NAME)),
+            (NextPage::TOKEN, token),
+        ];
         address("/list", values.into_iter().filter(|(_, value)| !value.is_empty()))
     };
     let links = [

@@ -90,8 +90,8 @@ struct List {
 /// With `kind` and `state`: the events that one line stands for.
 async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
-    let kind = NewsKind::from_raw(&RawCode::new(visit.asked("kind")));
-    let news = News::get(visit.node(), kind, visit.asked("state").parse().ok(), LINES_MAX).await?;
+    let kind = NewsKind::from_raw(&RawCode::new(visit.query_value("kind")));
+    let news = News::get(visit.node(), kind, visit.query_value("state").parse().ok(), LINES_MAX).await?;
     let is_cut = news.is_incomplete || news.lines.len() >= usize::from(LINES_MAX);
     let notice = if is_cut { words.incomplete } else { "" };
     let headlines = Headlines::of(visit, news).await?;

@@ -194,12 +194,12 @@ struct List {
 /// Shows the person's tasks, or with the parameter `kind` the items that one task stands for.
 async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let words = Words::of(visit.language);
-    let (kind, about) = (visit.asked("kind"), Some(visit.asked("about")).filter(|id| !id.is_empty()));
+    let (kind, about) = (visit.query_value("kind"), Some(visit.query_value("about")).filter(|id| !id.is_empty()));
     let can_tick = Tick::ALL.iter().any(|tick| tick.task_word() == kind);
-    let ticked = can_tick && !visit.asked(tick::TICKED).is_empty();
+    let ticked = can_tick && !visit.query_value(tick::TICKED).is_empty();
     let ids = about.map(str::to_owned).into_iter().collect();
     let filter = TaskFilter { kind: kind.to_owned(), about: ids, case: None, ticked, wait: true };
-    let found = Tasks::list(visit.node(), &filter, PAGE_SIZE, visit.asked(NextPage::TOKEN)).await?;
+    let found = Tasks::list(visit.node(), &filter, PAGE_SIZE, visit.query_value(NextPage::TOKEN)).await?;
     let mut tasks = TaskTable { more: String::new(), ..TaskTable::of(visit, Ok(&found), can_tick).await };
     if tasks.notices.is_empty() && !visit.query.is_empty() {
         tasks.nothing = words.none_of_kind;

@@ -75,7 +75,7 @@ impl RequestContext {
     }
 
     /// A value after the `?` of the address. Empty if there is none.
-    pub(crate) fn asked(&self, name: &str) -> &str {
+    pub(crate) fn query_value(&self, name: &str) -> &str {
         self.query.get(name)
     }
 
@@ -91,7 +91,7 @@ impl RequestContext {
 
     /// A value that comes with the address, and that the form carries on in a hidden field.
     pub(crate) fn carried(&self, name: &str) -> &str {
-        if self.typed(name).is_empty() { self.asked(name) } else { self.typed(name) }
+        if self.typed(name).is_empty() { self.query_value(name) } else { self.typed(name) }
     }
 
     /// The id of the request in the form. A form that is sent twice has the same id, so it is carried out once.

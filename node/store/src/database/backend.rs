@@ -60,7 +60,7 @@ impl Backend {
 
     /// Returns when no answer to a running statement is to be expected any more. A long statement on the connection that writes is an
     /// outage until it ends, because nothing else can be written.
-    pub(crate) async fn gone_silent(&self, server: &Reachability, is_writer: bool) {
+    pub(crate) async fn wait_until_unresponsive(&self, server: &Reachability, is_writer: bool) {
         let (started, mut unconfirmed) = (Instant::now(), 0);
         let (mut blocked, mut stalled) = (None, None);
         while unconfirmed < UNCONFIRMED_MAX {
@@ -157,7 +157,7 @@ mod tests {
             }
         };
         tokio::select! {
-            () = backend.gone_silent(&server, true) => panic!("the statement was given up"),
+            () = backend.wait_until_unresponsive(&server, true) => panic!("the statement was given up"),
             () = asked_once_more => {}
         }
     }

@@ -144,7 +144,7 @@ impl Session {
         let answered = tokio::select! {
             biased;
             answer = statements(connection) => Ok(answer),
-            () = backend.gone_silent(&self.pool.server, self.pool.is_writer) => Err(silence().into()),
+            () = backend.wait_until_unresponsive(&self.pool.server, self.pool.is_writer) => Err(silence().into()),
         };
         match &answered {
             Ok(_) => self.open = Some(open),

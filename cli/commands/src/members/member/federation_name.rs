@@ -12,7 +12,7 @@ const DIGITS: usize = 32;
 const GROUP_DIGITS: usize = 4;
 
 /// The digits to read out.
-pub(super) fn in_groups(name: &str) -> String {
+pub(super) fn grouped_digits(name: &str) -> String {
     let digits: Vec<char> = name.chars().take(DIGITS).collect();
     digits.chunks(GROUP_DIGITS).map(String::from_iter).collect::<Vec<_>>().join("-")
 }

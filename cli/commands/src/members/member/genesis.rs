@@ -156,7 +156,7 @@ fn write_genesis(
         let mut page = Page::new(style);
         page.heading(&format!("{}: {}", view.file, view.name));
         page.field("federation", &view.federation);
-        page.field("to confirm", super::federation_name::in_groups(&view.federation));
+        page.field("to confirm", super::federation_name::grouped_digits(&view.federation));
         page.fields("rules", view.rules.iter().map(|rule| rule.line(view.voters)));
         page.field("rules version", view.rules_version.to_string());
         page.field("reverse silence", counted(view.reverse_silence_days, "day"));

@@ -37,7 +37,7 @@ pub(super) async fn run(session: &mut Session<'_>, out: &Path, force: bool) -> R
         let mut page = Page::new(style);
         page.heading(&format!("{}: an invitation to {}", view.file, view.name));
         page.field("federation", &view.federation);
-        page.field("to confirm", federation_name::in_groups(&view.federation));
+        page.field("to confirm", federation_name::grouped_digits(&view.federation));
         page.field(
             "contains",
             format!(

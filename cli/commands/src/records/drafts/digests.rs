@@ -31,11 +31,11 @@ impl<'a> CellDigests<'a> {
 
     /// `None` unless they are of this version of this draft.
     pub(super) fn read(id: RecordId, version: VersionId, cell: &'a str) -> Option<Self> {
-        Some(Self { id, version, cell: cell.strip_prefix(START)? }).filter(|digests| digests.had(ID, ""))
+        Some(Self { id, version, cell: cell.strip_prefix(START)? }).filter(|digests| digests.had_text(ID, ""))
     }
 
     /// Whether a column had this text when it was exported.
-    pub(super) fn had(&self, column: &str, text: &str) -> bool {
+    pub(super) fn had_text(&self, column: &str, text: &str) -> bool {
         let has = |digest: String| self.cell.as_bytes().chunks(DIGEST_CHARS).any(|it| it == digest.as_bytes());
         has(self.digest(column, text)) || has(self.digest(column, unguarded(text)))
     }

@@ -124,10 +124,11 @@ impl EditedFile {
         let texts =
             COLUMNS.iter().map(|it| (it.name, fields.cell(it))).chain([(MARKING, draft.proposal.marking.to_string())]);
         let newer: Vec<&str> = digests
-            .map(|digests| texts.filter(|(name, text)| !digests.had(name, text)).map(|it| it.0).collect())
+            .map(|digests| texts.filter(|(name, text)| !digests.had_text(name, text)).map(|it| it.0).collect())
             .unwrap_or_default();
-        let is_as_exported =
-            |name: &&str| digests.zip(self.places.get(name)).is_some_and(|(it, at)| it.had(name, row.unstruck(*at)));
+        let is_as_exported = |name: &&str| {
+            digests.zip(self.places.get(name)).is_some_and(|(it, at)| it.had_text(name, row.unstruck(*at)))
+        };
         let kept: Vec<&str> = newer.iter().copied().filter(is_as_exported).collect();
 
         let mut compared = Row::of(draft, self.edited(row, &draft.proposal, &kept));

@@ -65,7 +65,7 @@ fn default_time_limit_s() -> u64 {
 type Problem = (&'static str, String);
 
 impl Notify {
-    pub(crate) fn under(&mut self, folder: &Path) {
+    pub(crate) fn resolve_paths(&mut self, folder: &Path) {
         if let Some(sendmail) = &mut self.sendmail {
             *sendmail = folder.join(&*sendmail);
         }
@@ -231,7 +231,7 @@ mod tests {
     fn a_program_that_cannot_be_started_is_named() {
         let folder = tempfile::tempdir().unwrap();
         let mut notify = checked(&GOOD.replace("/usr/sbin/sendmail", "send")).unwrap();
-        notify.under(folder.path());
+        notify.resolve_paths(folder.path());
         let path = folder.path().join("send");
         assert_eq!(notify.check_program().unwrap_err().0, "notify.sendmail");
         std::fs::write(&path, "#!/bin/sh\n").unwrap();

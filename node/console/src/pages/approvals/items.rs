@@ -120,7 +120,8 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
         return Err(Problem::Missing);
     }
     let pages = order.len().div_ceil(PAGE_SIZE);
-    let asked = [visit.typed(NextPage::TOKEN), visit.asked(NextPage::TOKEN)].into_iter().find_map(|it| it.parse().ok());
+    let asked =
+        [visit.typed(NextPage::TOKEN), visit.query_value(NextPage::TOKEN)].into_iter().find_map(|it| it.parse().ok());
     let page: usize = asked.unwrap_or(1);
     let numbers = page.checked_sub(1).and_then(|index| order.chunks(PAGE_SIZE).nth(index)).ok_or(Problem::Missing)?;
     let mut items = BatchItem::numbered(visit.node(), id, numbers).await?;

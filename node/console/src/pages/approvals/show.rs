@@ -53,7 +53,7 @@ struct ApprovalPage {
 
 pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let language = visit.language;
-    let number = visit.asked(NextPage::TOKEN).parse().unwrap_or(1).max(1);
+    let number = visit.query_value(NextPage::TOKEN).parse().unwrap_or(1).max(1);
     let approval = Approval::get_page(visit.node(), &visit.parsed_id("id")?, number).await?;
     if approval.set.is_some() {
         return Ok(batch::show(visit, &approval).await?.warning_of_approval(language, &approval));
@@ -88,7 +88,7 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
     let position =
         (approval.pages > 1).then(|| fill(words.position, &[&number.to_string(), &approval.pages.to_string()]));
     let (omitted, next) = if approval.kind == Some(ApprovalKind::Dossier) {
-        let token = visit.asked(NextPage::TOKEN);
+        let token = visit.query_value(NextPage::TOKEN);
         Box::pin(comity_client::dossier::omissions(visit.node(), &approval, OMISSIONS_PER_PAGE, token)).await?
     } else {
         (Vec::new(), if number < approval.pages { (number + 1).to_string() } else { String::new() })

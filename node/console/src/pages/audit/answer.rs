@@ -99,7 +99,7 @@ pub(super) async fn show(visit: &RequestContext, kind: Kind) -> Result<PageConte
     let record = question.filter.resource.as_deref().and_then(|id| id.parse::<RecordId>().ok());
     let is_short = (record.is_some() || is_case) && visit.query.raw("details").is_none();
     let (listing, proof) = if is_short {
-        let asked = ["record", "since", "until"].map(|name| (name, visit.asked(name)));
+        let asked = ["record", "since", "until"].map(|name| (name, visit.query_value(name)));
         let details = |reader: Option<&str>| {
             address(kind.path(), asked.into_iter().chain([("details", "yes")]).chain(reader.map(|key| ("reader", key))))
         };

@@ -68,7 +68,7 @@ where
         State::Running { read, all } => {
             let words = Words::of(visit.language);
             let status = fill(words.status, &[&read.to_string(), &all.to_string()]);
-            let period = ["since", "until"].map(|name| (name, visit.asked(name)));
+            let period = ["since", "until"].map(|name| (name, visit.query_value(name)));
             let again = address(&visit.path, period.into_iter().chain([(READING, id.as_str())]));
             let page = Page { words, status, read, all: all.max(1), again };
             PageContent::new(title, HighestMarking::default(), &page).map(ControlFlow::Break)

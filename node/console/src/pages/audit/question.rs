@@ -116,11 +116,12 @@ impl Kind {
 /// The fields of the form, with the values of the last question.
 pub(super) async fn fields(visit: &RequestContext, kind: Kind) -> Result<Vec<Item>, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
-    let text =
-        |name: &str, label: &str, hint: &str| Item::Field(visit.field(name, label).hint(hint).value(visit.asked(name)));
+    let text = |name: &str, label: &str, hint: &str| {
+        Item::Field(visit.field(name, label).hint(hint).value(visit.query_value(name)))
+    };
     let choice = |name: &str, value: &str, label: &str| {
         let choice = Choice::new(value, label);
-        if visit.asked(name) == value { choice.chosen() } else { choice }
+        if visit.query_value(name) == value { choice.chosen() } else { choice }
     };
     let mut fields = match kind {
         Kind::Record => vec![text("record", words.id, words.id_hint)],

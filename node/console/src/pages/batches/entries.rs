@@ -109,13 +109,13 @@ fn table(language: Language, caption: &'static str, rows: Vec<Vec<Cell>>) -> Tab
 
 /// With `?due=yes`, only the entries whose review is a task. With `?kind=…`, only those with such a gap.
 pub(super) async fn choose(visit: &RequestContext, purpose: Purpose) -> Result<PageContent, Problem> {
-    let (language, words, is_due) = (visit.language, Words::of(visit.language), visit.asked("due") == "yes");
+    let (language, words, is_due) = (visit.language, Words::of(visit.language), visit.query_value("due") == "yes");
     let (mut entries, has_more) = Entry::list(visit.node(), &EntryFilter::default(), ENTRIES_MAX).await?;
     if is_due {
         let due = BTreeSet::from_iter(Tasks::reviews(visit.node()).await?);
         entries.retain(|entry| due.contains(&entry.id));
     }
-    if !visit.asked(gaps::KIND).is_empty() {
+    if !visit.query_value(gaps::KIND).is_empty() {
         let with_gap = gaps::entries_to_review(visit).await?;
         entries.retain(|entry| with_gap.contains(&entry.id));
     }

@@ -87,7 +87,7 @@ fn name(language: Language, ballot: &Ballot) -> Cell {
 }
 
 pub(super) async fn choose(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words, from) = (visit.language, Words::of(visit.language), visit.asked("from"));
+    let (language, words, from) = (visit.language, Words::of(visit.language), visit.query_value("from"));
     let ((mut ballots, has_more), pending) =
         futures::try_join!(open_ballots(visit, ""), pending(visit, ApprovalKind::Vote))?;
     ballots.retain(|it| can_be_answered(visit, it) && (from.is_empty() || it.proposer.as_str() == from));

@@ -63,7 +63,7 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
     if !is_editable(&record) {
         return task_list::show(visit, &record, &*evidence, Vec::new(), Vec::new());
     }
-    let about = visit.asked(ABOUT).parse::<LinkTarget>().ok();
+    let about = visit.query_value(ABOUT).parse::<LinkTarget>().ok();
     let name = visit.searched();
     let mut links = ticked(visit, ADD);
     links.extend(Box::pin(targets::search(visit, name)).await?);

@@ -55,12 +55,12 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
         filter.state = Some(RecordState::Received);
         received = Record::list(visit.node(), &filter, LISTED_MAX).await?.0;
     }
-    let target = Target::named(visit, visit.asked(ABOUT)).await?;
+    let target = Target::named(visit, visit.query_value(ABOUT)).await?;
     let mut search = visit.search(words.search, words.search_hint);
     if target.is_some() {
         own.retain(is_editable);
         received.clear();
-        search = search.kept(&[(ABOUT, visit.asked(ABOUT))]);
+        search = search.kept(&[(ABOUT, visit.query_value(ABOUT))]);
     }
     let listing = |key, caption, records: &[Record]| {
         let mut table = related::table(visit, caption, records);

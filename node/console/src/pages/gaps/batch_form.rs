@@ -45,15 +45,15 @@ async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let [title, intro, ..] = batch.texts(visit.language);
     let mut gaps = batch.gaps(visit, &found::asked(visit)?).await?;
     // Remarks and reasons are offered only to somebody who has asked for them, and not among the routine.
-    if batch == Batch::Amend && [KIND, GAP, LIKE].iter().all(|name| visit.asked(name).is_empty()) {
+    if batch == Batch::Amend && [KIND, GAP, LIKE].iter().all(|name| visit.query_value(name).is_empty()) {
         gaps.retain(|(_, step)| *step != GapStep::ReadAndAmend);
     }
-    if !visit.asked(LIKE).is_empty() {
+    if !visit.query_value(LIKE).is_empty() {
         let has_it =
-            |group: &Vec<&(Gap, GapStep)>| group.iter().any(|(gap, _)| gap.id.to_string() == visit.asked(LIKE));
+            |group: &Vec<&(Gap, GapStep)>| group.iter().any(|(gap, _)| gap.id.to_string() == visit.query_value(LIKE));
         gaps = by_change(&gaps).into_iter().filter(has_it).flatten().cloned().collect();
     }
-    if let Some((gap, _)) = gaps.first().filter(|_| !visit.asked(GAP).is_empty()) {
+    if let Some((gap, _)) = gaps.first().filter(|_| !visit.query_value(GAP).is_empty()) {
         return check(visit, batch, &Selection::only(&tick_of(gap))).await;
     }
     let page = Choose::new(
@@ -72,7 +72,7 @@ async fn check(visit: &RequestContext, batch: Batch, selection: &Selection<'_>) 
     let items = match batch {
         Batch::Draft | Batch::Amend => vec![drafts::tier_field(visit)],
         // One typed legal act must not reach the measures of several programmes.
-        Batch::Attach | Batch::Replace if gaps.len() > 1 && visit.asked(PROGRAMME).is_empty() => Vec::new(),
+        Batch::Attach | Batch::Replace if gaps.len() > 1 && visit.query_value(PROGRAMME).is_empty() => Vec::new(),
         Batch::Attach | Batch::Replace => drafts::measure_fields(visit),
         Batch::End => vec![visit.field("ended", words.ended).hint(words.ended_hint).into()],
         Batch::Dismiss => vec![visit.field("because", words.reason).rows(3).into()],

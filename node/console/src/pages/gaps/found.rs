@@ -25,7 +25,7 @@ pub(in crate::pages) fn asked(visit: &RequestContext) -> Result<GapFilter, Probl
     Ok(GapFilter {
         ids: parsed(visit.carried(GAP))?,
         kinds: parsed(visit.carried(KIND))?,
-        programmes: parsed(visit.asked(PROGRAMME))?,
+        programmes: parsed(visit.query_value(PROGRAMME))?,
         name: visit.searched().to_owned(),
         ..GapFilter::default()
     })

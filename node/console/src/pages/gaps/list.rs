@@ -69,7 +69,7 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
     let groups = counts.into_iter().map(|((step, kind, code), count)| {
         let can_act = visit.person.role == Role::Operator && kind.is_some();
         let actions =
-            if can_act { actions::of_group(language, code, step, visit.asked(Search::NAME)) } else { Vec::new() };
+            if can_act { actions::of_group(language, code, step, visit.query_value(Search::NAME)) } else { Vec::new() };
         Group { kind: describe::kind(language, kind), count, step: describe::step(language, step), actions }
     });
     let mut neighbours = neighbours(visit);
@@ -85,7 +85,7 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
         neighbours,
         lacks: lacks.into_iter().flatten().collect(),
         groups: groups.collect(),
-        search: visit.search(words.search, words.search_hint).kept(&[(KIND, visit.asked(KIND))]),
+        search: visit.search(words.search, words.search_hint).kept(&[(KIND, visit.query_value(KIND))]),
         listing: visit.listing(describe::table_by_change(visit, &gaps, actions::of_equal_changes)),
     };
     PageContent::new(Sections::of(language).gaps, HighestMarking::default(), &page)

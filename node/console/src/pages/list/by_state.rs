@@ -34,7 +34,7 @@ struct ByState {
 }
 
 pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words, from) = (visit.language, Words::of(visit.language), visit.asked(NextPage::TOKEN));
+    let (language, words, from) = (visit.language, Words::of(visit.language), visit.query_value(NextPage::TOKEN));
     let (mut entries, token) = Entry::page(visit.node(), &EntryFilter::default(), StateTable::ROWS_MAX, from).await?;
     entries.sort_by_cached_key(|entry| plain(&entry.subject));
     let members = Roster::get(visit.node()).await?.members.into_iter();

@@ -44,7 +44,7 @@ pub(super) struct Ties {
 impl Ties {
     pub(super) fn of(visit: &RequestContext, entry: &Entry) -> Option<Box<Self>> {
         entry.ties.first()?;
-        let (language, words, typed) = (visit.language, Words::of(visit.language), visit.asked("on").trim());
+        let (language, words, typed) = (visit.language, Words::of(visit.language), visit.query_value("on").trim());
         let date = (!typed.is_empty()).then(|| language.read_dates(typed)).transpose();
         let on = Field::new(language, "on", words.on, Some(typed), date.err().unwrap_or_default().to_owned());
         let (date, mut branches, mut rows) = (date.unwrap_or_default(), Vec::new(), Vec::new());

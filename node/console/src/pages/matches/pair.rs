@@ -97,7 +97,7 @@ fn named(visit: &RequestContext) -> Option<[SourceRecord; 2]> {
 pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words, labels) = (visit.language, Words::of(visit.language), Labels::of(visit.language));
     let queue = Box::pin(queue(visit)).await?;
-    let next = queue.get(visit.asked(SKIPPED).parse().unwrap_or(0)).map(|pair| [pair.a.clone(), pair.b.clone()]);
+    let next = queue.get(visit.query_value(SKIPPED).parse().unwrap_or(0)).map(|pair| [pair.a.clone(), pair.b.clone()]);
     let Some([a, b]) = named(visit).or(next) else { return finished(visit, queue.len()) };
     let (at, pair) = queue.iter().enumerate().find(|(_, pair)| pair.a == a && pair.b == b).unzip();
     let subjects = [MatchedSubject::get(visit.node(), &a).await?, MatchedSubject::get(visit.node(), &b).await?];

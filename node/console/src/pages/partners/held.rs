@@ -110,7 +110,7 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
     let words = Words::of(visit.language);
     let party: MemberId = visit.parsed_id("party")?;
     let HeldRecordsTable { listing, note, warning, marking } = HeldRecordsTable::by(visit, party).await?;
-    let chosen = Some((RECORD, visit.asked(RECORD))).filter(|(_, id)| !id.is_empty());
+    let chosen = Some((RECORD, visit.query_value(RECORD))).filter(|(_, id)| !id.is_empty());
     let take_back = Cell::link(words.take_back, address(&format!("/partners/{party}/take-back"), chosen));
     let page = RecordPage {
         lead: words.lead.to_owned(),

@@ -55,7 +55,7 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
     let held = HeldRecords::get(visit.node(), party).await?.records;
     let readable = BTreeSet::from_iter(held.iter().filter(|it| it.holder.can_read()).map(|it| it.id));
     // The partner need not hold it yet.
-    let asked: Option<RecordId> = visit.asked(RECORD).parse().ok();
+    let asked: Option<RecordId> = visit.query_value(RECORD).parse().ok();
     let others = readable.iter().copied().filter(|id| Some(*id) != asked);
     let offered = Vec::from_iter(asked.into_iter().chain(others).take(TakeBack::CHOSEN_MAX));
     let titles = Titles::get(visit.node(), offered.iter().copied()).await?;

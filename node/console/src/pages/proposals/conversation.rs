@@ -115,7 +115,7 @@ pub(super) async fn conversation(
     proposal: Option<&Record>,
 ) -> Result<Conversation, Problem> {
     let filter = RecordFilter { about: Some(LinkTarget::Record(id)), ..RecordFilter::of_kind(RecordKind::Opinion) };
-    let (words, is_all) = (Words::of(visit.language), visit.asked("messages") == "all");
+    let (words, is_all) = (Words::of(visit.language), visit.query_value("messages") == "all");
     let limit = if is_all { MESSAGES_MAX } else { NEWEST_MAX };
     let (mut found, has_more) = Record::list(visit.node(), &filter, limit).await?;
     let earlier = (has_more && !is_all && found.len() == limit)

@@ -63,9 +63,9 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
     let (language, words) = (visit.language, Words::of(visit.language));
     let title = visit.searched().to_owned();
     let filter = RecordFilter { title, ..RecordFilter::of_kind(RecordKind::Proposal) };
-    let (records, next) = Record::page(visit.node(), &filter, PAGE_SIZE, visit.asked(FROM)).await?;
-    let is_part = !next.is_empty() || !visit.asked(FROM).is_empty();
-    let further = address("/proposals", [(Search::NAME, visit.asked(Search::NAME)), (FROM, next.as_str())]);
+    let (records, next) = Record::page(visit.node(), &filter, PAGE_SIZE, visit.query_value(FROM)).await?;
+    let is_part = !next.is_empty() || !visit.query_value(FROM).is_empty();
+    let further = address("/proposals", [(Search::NAME, visit.query_value(Search::NAME)), (FROM, next.as_str())]);
     let statuses = ProposalStatus::of_all(visit.node(), &records).await?;
     let rows = records.iter().zip(&statuses).map(|(record, status)| {
         let title = Some(language.record_title(record)).filter(|title| !title.is_empty());

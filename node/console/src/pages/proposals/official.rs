@@ -52,7 +52,7 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
         "" => (None, String::new()),
         name => {
             let (subjects, token) =
-                MatchedSubject::find_page(visit.node(), name, PAGE_SIZE, visit.asked(NextPage::TOKEN)).await?;
+                MatchedSubject::find_page(visit.node(), name, PAGE_SIZE, visit.query_value(NextPage::TOKEN)).await?;
             let rows = subjects.iter().map(|subject| row(visit, subject)).collect();
             (Some(Table::new(language, words.found, &[words.name, words.lists, words.scope, words.next], rows)), token)
         }

@@ -91,7 +91,7 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
         let when = if record.shared_with.contains(party) { words.shared_now } else { words.partner_when };
         vec![Cell::link(name, here(party.as_str())), sees.into(), when.into()]
     }));
-    let reader = visit.asked("as");
+    let reader = visit.query_value("as");
     let sees = reached.iter().find(|it| it.party.as_str() == reader).map_or(AccessLevel::Nothing, |it| it.sees);
     let common = common_words(&proposal);
     let mut case = match sees {

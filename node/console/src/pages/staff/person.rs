@@ -36,7 +36,7 @@ texts! { struct Words {
 pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let words = Words::of(visit.language);
     let table = StaffTable::get(visit).await?;
-    let name = if visit.typed.is_empty() { visit.asked("name") } else { visit.typed(EXISTING) };
+    let name = if visit.typed.is_empty() { visit.query_value("name") } else { visit.typed(EXISTING) };
     let name = if table.people.people.contains_key(name) { name } else { "" };
     let person = table.people.row(name);
     let mut items: Vec<Item> = Vec::new();

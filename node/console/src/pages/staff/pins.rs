@@ -76,7 +76,7 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
         colleague(words.approver, &found.approver),
     ];
     let rows = found.pins.pins().map(|(name, role, key)| {
-        vec![Cell::from(visit.display_name(name)), language.role(role).into(), in_groups(&key.to_string()).into()]
+        vec![Cell::from(visit.display_name(name)), language.role(role).into(), grouped_digits(&key.to_string()).into()]
     });
     let form = (visit.person.role == Role::Auditor && found.unconfirmed_time.is_some()).then(|| {
         let confirm = Confirm::new(language, words.sentence, words.button);
@@ -118,7 +118,7 @@ pub(crate) fn change(language: Language, title: &str, before: Option<&Pins>, aft
         add(0, words.pinning, if pins.enforced { words.on } else { words.off });
         pins.restricted().for_each(|(name, restriction)| add(1, label(words, restriction), name));
         for (name, role, key) in pins.pins() {
-            add(2, &fill(words.key_of, &[name, language.role(role)]), &in_groups(&key.to_string()));
+            add(2, &fill(words.key_of, &[name, language.role(role)]), &grouped_digits(&key.to_string()));
         }
     }
     let changed = rows.into_iter().filter(|(_, (old, new))| old != new);
@@ -126,6 +126,6 @@ pub(crate) fn change(language: Language, title: &str, before: Option<&Pins>, aft
 }
 
 /// A fingerprint in groups of eight digits, which people can read to each other.
-fn in_groups(fingerprint: &str) -> String {
+fn grouped_digits(fingerprint: &str) -> String {
     Vec::from_iter(fingerprint.as_bytes().chunks(8).map(String::from_utf8_lossy)).join(" ")
 }

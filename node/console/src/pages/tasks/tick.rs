@@ -88,7 +88,7 @@ pub(super) fn form(visit: &RequestContext, tasks: &[Task]) -> Option<CompleteFor
     let ids: Vec<&str> = tasks.iter().filter(|task| task.tick().is_some()).map(|task| task.about.as_str()).collect();
     let all = Choice::new(ids.join(","), fill(words.all, &[&ids.len().to_string()]));
     let items = (ids.len() > 1).then(|| visit.choices(IDS, words.selection, vec![all]).many().into());
-    let undo = !visit.asked(TICKED).is_empty();
+    let undo = !visit.query_value(TICKED).is_empty();
     let confirm = match undo {
         true => Confirm::new(language, words.undo_sentence, words.undo),
         false => {

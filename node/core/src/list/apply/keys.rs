@@ -13,12 +13,12 @@ use crate::members::roster::{MemberState, Person, PersonName};
 use crate::signatures::dsse::KeyId;
 
 impl ListState {
-    fn standing_of(&self, member: MemberId) -> Result<&MemberState, Refusal> {
+    fn member_state(&self, member: MemberId) -> Result<&MemberState, Refusal> {
         self.roster.get(member).ok_or(Refusal::NotAMember(member))
     }
 
     pub(super) fn rotate_keys(&mut self, rotate: &RotateKeys, step: &mut Step<'_>) -> Result<(), Refusal> {
-        let mut row = self.standing_of(rotate.member)?.row.clone();
+        let mut row = self.member_state(rotate.member)?.row.clone();
         for (field, key) in [("decision_key", rotate.decision_key), ("node_key", rotate.node_key)] {
             if let Some(key) = key {
                 self.fresh_key(field, key)?;
@@ -53,7 +53,7 @@ impl ListState {
 
     pub(super) fn revoke_keys(&mut self, revoke: &RevokeKeys, step: &mut Step<'_>) -> Result<(), Refusal> {
         let RevokeKeys { member, decision, node, .. } = *revoke;
-        let standing = self.standing_of(member)?;
+        let standing = self.member_state(member)?;
         if (standing.decision_revoked || !decision) && (standing.node_revoked || !node) {
             return Err(Refusal::NoChange("these keys are revoked already"));
         }
@@ -75,7 +75,7 @@ impl ListState {
     }
 
     pub(super) fn enroll_person(&mut self, enroll: &EnrollPerson, step: &mut Step<'_>) -> Result<(), Refusal> {
-        let standing = self.standing_of(enroll.member)?;
+        let standing = self.member_state(enroll.member)?;
         if standing.people.len() >= MemberState::MAX_PEOPLE {
             return Err(Refusal::Bound { what: "people's keys of one member", limit: MemberState::MAX_PEOPLE });
         }
@@ -92,7 +92,7 @@ impl ListState {
 
     pub(super) fn revoke_person(&mut self, revoke: &RevokePerson, step: &mut Step<'_>) -> Result<(), Refusal> {
         let member = revoke.member;
-        let standing = self.standing_of(member)?;
+        let standing = self.member_state(member)?;
         if !standing.enrolled().any(|person| person.key == revoke.key) {
             return Err(Refusal::NoSuchPerson(member));
         }
@@ -116,7 +116,7 @@ impl ListState {
     /// # Errors
     /// Why it cannot.
     pub fn may_require_signatures(&self, require: &RequireSignatures) -> Result<(), Refusal> {
-        let standing = self.standing_of(require.member)?;
+        let standing = self.member_state(require.member)?;
         if standing.personal_signatures == require.required {
             return Err(Refusal::NoChange("personal signatures are required, or not, as this command says"));
         }

@@ -65,7 +65,7 @@ impl ListState {
         let effect = self.may_vote(vote)?;
         // Nothing is refused after this line.
         if let VoteEffect::Equivocates { replaced, first } = effect {
-            self.equivocate(vote, replaced, first, step);
+            self.keep_equivocation(vote, replaced, first, step);
             return Ok(());
         }
         let acknowledgement = self.acknowledgement(step);
@@ -94,7 +94,7 @@ impl ListState {
     }
 
     /// Keeps a second replacement of the same vote as evidence. It does not count.
-    fn equivocate(&mut self, vote: &Vote, replaced: CommandId, first: CommandId, step: &mut Step<'_>) {
+    fn keep_equivocation(&mut self, vote: &Vote, replaced: CommandId, first: CommandId, step: &mut Step<'_>) {
         let second = (vote.command_id, step.leaf, vote.choice);
         if let Some(ballot) = self.ballots.get_mut(&vote.ballot) {
             ballot.equivocations.push(Equivocation { member: vote.member, replaced, first, second });

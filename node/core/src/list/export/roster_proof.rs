@@ -117,7 +117,7 @@ impl RosterProof {
             Authority::Member(consent) if !self.commands.insert(consent.command) => {
                 return Err(fail("its command was published before".into()));
             }
-            Authority::Ballot(decided) if number >= self.known_size() => self.weigh(decided, &publication.event),
+            Authority::Ballot(decided) if number >= self.known_size() => self.check_votes(decided, &publication.event),
             Authority::Member(_) | Authority::Ballot(_) => {}
         }
         self.roster.follow(&publication.event);
@@ -159,7 +159,7 @@ impl RosterProof {
     }
 
     /// A ballot has enough votes if more than a third of the voters before it, or of the known ones, voted yes. Then an honest one did.
-    fn weigh(&mut self, decided: &Decided, event: &PublishedEvent) {
+    fn check_votes(&mut self, decided: &Decided, event: &PublishedEvent) {
         let has_enough = |voters: &Voters| {
             3 * decided.consents.iter().filter(|consent| voters.contains_key(&consent.member)).count() > voters.len()
         };

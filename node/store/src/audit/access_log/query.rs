@@ -54,7 +54,7 @@ impl AccessLog {
         let mut search = Search { connection, filter, order, limit, found: Vec::new() };
         if *filter == AccessFilter::default() {
             // INVARIANT: a changed search index does not hide leaves here.
-            search.each(stretch).await?;
+            search.scan(stretch).await?;
             return Ok(search.found);
         }
         let indexed = index::searchable(&mut search.connection).await?;
@@ -63,10 +63,10 @@ impl AccessLog {
         match order {
             Order::OldestFirst => {
                 search.runs(runs).await?;
-                search.each(rest).await?;
+                search.scan(rest).await?;
             }
             Order::NewestFirst => {
-                search.each(rest).await?;
+                search.scan(rest).await?;
                 search.runs(runs).await?;
             }
         }
@@ -143,7 +143,7 @@ impl Search<'_> {
     }
 
     /// Reads a range leaf by leaf.
-    async fn each(&mut self, mut stretch: Range<u64>) -> Result<(), StoreError> {
+    async fn scan(&mut self, mut stretch: Range<u64>) -> Result<(), StoreError> {
         // Without a filter, reads no more leaves than are needed.
         let is_all = *self.filter == AccessFilter::default();
         while !stretch.is_empty() && !self.is_done() {
@@ -168,12 +168,12 @@ impl Search<'_> {
             let Some(last) = runs.last().cloned() else { return Ok(()) };
             if keys.is_empty() {
                 for run in runs {
-                    self.each(run.start.max(stretch.start)..run.end.min(stretch.end)).await?;
+                    self.scan(run.start.max(stretch.start)..run.end.min(stretch.end)).await?;
                 }
             } else {
                 let mut leaves = index::find(&mut self.connection, &runs, &keys).await?;
                 leaves.retain(|n| stretch.contains(n));
-                self.those(leaves).await?;
+                self.read_indexed(leaves).await?;
             }
             stretch = match self.order {
                 Order::OldestFirst => last.end.max(stretch.start)..stretch.end,
@@ -184,7 +184,7 @@ impl Search<'_> {
     }
 
     /// Reads the leaves that the index named.
-    async fn those(&mut self, mut leaves: BTreeSet<u64>) -> Result<(), StoreError> {
+    async fn read_indexed(&mut self, mut leaves: BTreeSet<u64>) -> Result<(), StoreError> {
         while !leaves.is_empty() && !self.is_done() {
             let step = STEP_LEAVES.min(self.limit - self.found.len());
             let next = || match self.order {
