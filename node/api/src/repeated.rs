@@ -63,7 +63,7 @@ impl Repeatable {
     }
 
     /// As [`Self::ask_once`], for a set. There is no approval if everything is left out.
-    pub(crate) async fn ask_set_once(
+    pub(crate) async fn request_batch_once(
         self,
         set: BatchRequest,
     ) -> Result<(Option<ApprovalView>, Vec<LeftOut>), AppError> {

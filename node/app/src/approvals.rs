@@ -124,7 +124,7 @@ fn read_action(approval: &Approval) -> Result<Action, InternalError> {
     approval.action().map_err(InternalError::Store)
 }
 
-fn is_a_set(id: &str) -> AppError {
+fn is_batch(id: &str) -> AppError {
     let problem = format!("{id} has several items, and this client cannot show them: use a newer one");
     AppError::Precondition { reason: Reason::ApprovalIsASet, problem }
 }

@@ -34,7 +34,7 @@ impl Sets {
         set: BatchRequest,
         scope: &AccessScope,
     ) -> Result<Response<v1::RequestedSet>, Status> {
-        let (view, left_out) = call.ask_set_once(set).await.map_err(status::of)?;
+        let (view, left_out) = call.request_batch_once(set).await.map_err(status::of)?;
         let mut approval = None;
         if let Some(mut view) = view {
             scope.touch(AccessedResource::resource(&view.approval.id));

@@ -27,7 +27,7 @@ impl AgreedList {
     }
 
     /// A read barrier that outlasts the other members' sets.
-    pub(crate) async fn read_barrier_for_set(&self) -> Result<(), AppError> {
+    pub(crate) async fn read_barrier_for_batch(&self) -> Result<(), AppError> {
         self.barrier(SET_ATTEMPTS_MAX, Quorum::Stalled).await
     }
 

@@ -12,7 +12,7 @@ use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 
 const RETRY_AFTER: Duration = Duration::from_secs(30);
-/// The ballots of a set end together, and all approvals are read once for them.
+/// The ballots of a batch end together, and all approvals are read once for them.
 const GATHER_FOR: Duration = Duration::from_secs(2);
 
 impl Approvals {

@@ -38,7 +38,7 @@ pub(super) struct Attempt {
 }
 
 impl Approvals {
-    /// Sets an approval to running, and strikes these items if it is a set.
+    /// Sets an approval to running, and strikes these items if it is a batch.
     pub(super) async fn claim(
         &self,
         id: &str,

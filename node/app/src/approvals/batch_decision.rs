@@ -1,4 +1,4 @@
-//! Approves a set, and carries it out in a task of its own, so that it goes on without the caller.
+//! Approves a batch, and carries it out in a task of its own, so that it goes on without the caller.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -19,7 +19,7 @@ use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::records::notes::stored::{ExcludedFromBatch, Note as _};
 
-/// After this time the caller is told that the set is running.
+/// After this time the caller is told that the batch is running.
 const ANSWER_AFTER: Duration = Duration::from_secs(4);
 
 impl Approvals {
@@ -40,7 +40,7 @@ impl Approvals {
         }
         ensure_items_exist("set.struck", set, decision.struck.iter())?;
         ensure_items_exist("set.signatures", set, decision.signatures.keys())?;
-        // A set that was never begun is refused instead, with a reason for its author.
+        // A batch that was never begun is refused instead, with a reason for its author.
         if outcome.is_none() && decision.struck.len() == set.items().len() {
             let problem = FieldProblem::TooMany { max: set.items().len() - 1 };
             return Err(
@@ -49,7 +49,7 @@ impl Approvals {
         }
         // Without the key or a quorum, nothing is struck or sent.
         self.ballots.submitter.ensure_decision_key().await?;
-        self.agreed_list.read_barrier_for_set().await?;
+        self.agreed_list.read_barrier_for_batch().await?;
         if outcome.is_none() {
             self.ensure_not_too_early(set, &decision).await?;
         }
@@ -63,7 +63,7 @@ impl Approvals {
         self.approval(approver, id).await.map_err(AppError::unsettled)
     }
 
-    /// Keeps a set pending if nothing of it can be done now, but something later. Otherwise it would fail for good.
+    /// Keeps a batch pending if nothing of it can be done now, but something later. Otherwise it would fail for good.
     async fn ensure_not_too_early(&self, set: &BatchAction, decision: &BatchDecision) -> Result<(), AppError> {
         let kept = Vec::from_iter((1..=set.items().len()).filter(|number| !decision.struck.contains(number)));
         let obstacles = self.ballots.planner.obstacles_to_all(set, &kept).await?.unwrap_or_default();
@@ -81,7 +81,7 @@ impl Approvals {
         set: BatchAction,
         people: BTreeMap<usize, Vec<EnvelopeSignature>>,
     ) -> Result<(), AppError> {
-        let carried_out = self.carry_out_set(&approver, &id, &set, people).await;
+        let carried_out = self.carry_out_batch(&approver, &id, &set, people).await;
         match &carried_out {
             Err(AppError::Internal(error)) => tracing::error!(approval = id, %error, "a set is not finished"),
             Err(error) => tracing::warn!(approval = id, reason = %error.reason(), "a set is not finished"),
@@ -89,14 +89,14 @@ impl Approvals {
         }
         let ending = match &carried_out {
             Ok((outcome, 0)) => AttemptResult::Over(outcome.clone()),
-            // INVARIANT: a set with an item that may still commit is neither done nor failed.
+            // INVARIANT: a batch with an item that may still commit is neither done nor failed.
             Ok(_) | Err(_) => AttemptResult::Pending(Some(Outcome::Submitted)),
         };
         attempt.end(ending).await?;
         carried_out.map(drop)
     }
 
-    async fn carry_out_set(
+    async fn carry_out_batch(
         &self,
         approver: &SpiffeId,
         id: &str,
@@ -104,8 +104,8 @@ impl Approvals {
         people: BTreeMap<usize, Vec<EnvelopeSignature>>,
     ) -> Result<(Outcome, usize), AppError> {
         self.mark_struck_drafts(approver, id, set).await?;
-        self.ballots.batches.carry_out_set(id, set, people).await?;
-        self.outcome_of_set(id, set).await
+        self.ballots.batches.carry_out_batch(id, set, people).await?;
+        self.outcome_of_batch(id, set).await
     }
 
     async fn mark_struck_drafts(&self, approver: &SpiffeId, id: &str, set: &BatchAction) -> Result<(), AppError> {

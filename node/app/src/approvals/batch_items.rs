@@ -1,4 +1,4 @@
-//! The items of a set in pages, with those that need attention first.
+//! The items of a batch in pages, with those that need attention first.
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
@@ -23,7 +23,7 @@ use crate::ballots::cautions::entry_cautions::GapsOfEntries;
 use crate::ballots::planning::batch_items::{BatchItem, Next};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::records::notes::stored::VisibleSets;
+use crate::records::notes::stored::VisibleBatches;
 
 /// A page ends after so many bytes. With the largest item it still fits into a message.
 const PAGE_MAX_BYTES: usize = 2 * 1024 * 1024;
@@ -38,7 +38,7 @@ pub struct ItemQuery {
     pub without_texts: bool,
     /// Empty for all.
     pub numbers: BTreeSet<usize>,
-    /// For a set of reviews. They come from a room that this one cannot use.
+    /// For a batch of reviews. They come from a room that this one cannot use.
     pub gaps: GapsOfEntries,
 }
 
@@ -96,10 +96,10 @@ impl Place {
 }
 
 impl Approvals {
-    /// A page of the items of a set, and the token of the next one.
+    /// A page of the items of a batch, and the token of the next one.
     ///
     /// # Errors
-    /// There is no such approval, or this person is not cleared for all its items. Both give the same error. It is not a set.
+    /// There is no such approval, or this person is not cleared for all its items. Both give the same error. It is not a batch.
     #[boxed]
     pub async fn approval_items(
         &self,
@@ -127,7 +127,7 @@ impl Approvals {
             asked.sort_by_key(|number| place.order(*number));
             asked.drain(..place.offset.min(named));
         }
-        // The first page of a set that waits begins with what needs attention, and any item may.
+        // The first page of a batch that waits begins with what needs attention, and any item may.
         if known.is_some() || !is_pending {
             asked.truncate(query.size);
         }
@@ -139,10 +139,10 @@ impl Approvals {
                 BTreeMap::new(),
             )
         };
-        let mut sets = VisibleSets::new();
+        let mut sets = VisibleBatches::new();
         for found in attention.values_mut().flatten() {
             if let CautionCode::StruckBefore { approval } = found
-                && !self.records.notes.may_see_set(person, approval, &mut sets).await?
+                && !self.records.notes.may_see_batch(person, approval, &mut sets).await?
             {
                 *found = CautionCode::Struck;
             }
@@ -176,7 +176,7 @@ impl Approvals {
             let (details, supplies) = if query.without_texts {
                 (Vec::new(), Vec::new())
             } else {
-                // The reader is cleared for every version that the set names.
+                // The reader is cleared for every version that the batch names.
                 let draft = item.proposal.as_ref().filter(|_| !item.has_changed && shown.is_as_requested());
                 let mut details = self.details(person, ShownAction { draft, ..shown }, &records).await?;
                 self.futility_of_item(person, shown, &item).await?.add_to_details(&mut details);

@@ -1,4 +1,4 @@
-//! Personal signatures of a set: author and approver sign the command of each item.
+//! Personal signatures of a batch: author and approver sign the command of each item.
 
 use std::collections::BTreeMap;
 
@@ -14,7 +14,7 @@ use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 
 impl Approvals {
-    /// Adds the author's own signatures to the items of a set, by their numbers.
+    /// Adds the author's own signatures to the items of a batch, by their numbers.
     ///
     /// # Errors
     /// There is no such set, somebody else asked for it, or a signature is not theirs. Then none is kept.

@@ -1,4 +1,4 @@
-//! Counts the items of a set.
+//! Counts the items of a batch.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,8 +16,8 @@ use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 
 impl Approvals {
-    /// `None` if the action is not a set. No text is read for it.
-    pub(super) async fn set_view(&self, approval: &Approval, action: &Action) -> Result<Option<BatchView>, AppError> {
+    /// `None` if the action is not a batch. No text is read for it.
+    pub(super) async fn batch_view(&self, approval: &Approval, action: &Action) -> Result<Option<BatchView>, AppError> {
         let Action::Set(set) = action else { return Ok(None) };
         let states = self.item_states(&approval.id).await?;
         let is_open = matches!(approval.state, ApprovalState::Pending | ApprovalState::Running);
@@ -34,7 +34,7 @@ impl Approvals {
         }))
     }
 
-    /// How many items need attention. 0 for anything but a set that waits.
+    /// How many items need attention. 0 for anything but a batch that waits.
     ///
     /// # Errors
     /// The store cannot be read.
@@ -50,7 +50,7 @@ impl Approvals {
         Ok(self.waiting_items(person, view, set, &all, gaps).await?.1.len())
     }
 
-    /// Some items of a set that waits, and what needs attention in them, by their numbers.
+    /// Some items of a batch that waits, and what needs attention in them, by their numbers.
     pub(super) async fn waiting_items(
         &self,
         person: &SpiffeId,
@@ -67,7 +67,7 @@ impl Approvals {
     }
 
     /// What has become of the items so far, and how many have no result yet.
-    pub(super) async fn outcome_of_set(&self, id: &str, set: &BatchAction) -> Result<(Outcome, usize), AppError> {
+    pub(super) async fn outcome_of_batch(&self, id: &str, set: &BatchAction) -> Result<(Outcome, usize), AppError> {
         let BatchCounts { items, done, not_done, struck } = counts(set, &self.item_states(id).await?);
         Ok((Outcome::SetCarriedOut { done, not_done, struck }, items.saturating_sub(done + not_done + struck)))
     }

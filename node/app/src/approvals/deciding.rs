@@ -11,7 +11,7 @@ use comity_store::approvals::{ApprovalError, ApprovalState};
 
 use crate::approvals::attempt::{AttemptResult, ending_after};
 use crate::approvals::view::{ApprovalView, ApproverDecision, BatchDecision, Depth};
-use crate::approvals::{Approvals, is_a_set};
+use crate::approvals::{Approvals, is_batch};
 use crate::boxed::boxed;
 use crate::error::AppError;
 use crate::pins;
@@ -85,7 +85,7 @@ impl Approvals {
         match (&waiting.action, of_set) {
             (Action::Set(set), Some(decision)) => return self.approve_set(approver, &waiting, set, decision).await,
             // INVARIANT: a client that cannot show the items does not approve them.
-            (Action::Set(_) | Action::Policy(PolicyAction::Policies(_)), None) => return Err(is_a_set(id)),
+            (Action::Set(_) | Action::Policy(PolicyAction::Policies(_)), None) => return Err(is_batch(id)),
             (_, Some(decision)) if decision != BatchDecision::default() => {
                 return Err(Violations::one(
                     "set",

@@ -127,7 +127,7 @@ impl Approvals {
     ) -> Result<Details, AppError> {
         let action = shown.action;
         let mut details = Details { parties: self.parties_of(action).await?, ..Details::new(action.clone()) };
-        // A set fixes the texts of its items. One that changes fails by itself, so the etag need not change with it.
+        // A batch fixes the texts of its items. One that changes fails by itself, so the etag need not change with it.
         if let Action::Set(_) = action {
             return Ok(details);
         }
@@ -227,7 +227,7 @@ impl Approvals {
 fn pages(action: &Action) -> Vec<Vec<RecordId>> {
     let records = action.records_with_documents();
     match action {
-        // A set has its documents in its items. A partner's recall and a lost record have none here.
+        // A batch has its documents in its items. A partner's recall and a lost record have none here.
         Action::Set(_) | Action::Recall(RecallAction::CannotComply { .. } | RecallAction::RecallLost { .. }) => {
             vec![Vec::new()]
         }

@@ -9,7 +9,7 @@ use comity_store::approvals::{Approval, ApprovalState};
 
 use crate::approvals::ineffective::IneffectiveReason;
 use crate::approvals::view::ApprovalView;
-use crate::approvals::{Approvals, is_a_set};
+use crate::approvals::{Approvals, is_batch};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::onward::GrantRecord;
@@ -18,7 +18,7 @@ use crate::records::sharing::plans::RecordPlan;
 use crate::rollback_check::restore::LossPlan;
 
 impl Approvals {
-    /// Why approving an action would fail now, as far as the reader may know. The items of a set have their own.
+    /// Why approving an action would fail now, as far as the reader may know. The items of a batch have their own.
     #[boxed]
     pub(super) async fn obstacle(
         &self,
@@ -188,7 +188,7 @@ impl Approvals {
                 let declared = declared.map_err(AppError::unsettled_unless_refused)?;
                 self.policies.load_unconfirmed().await.map(|()| declared).map_err(AppError::unsettled)
             }
-            Action::Set(_) => Err(is_a_set(&view.approval.id)),
+            Action::Set(_) => Err(is_batch(&view.approval.id)),
         }
     }
 

@@ -65,7 +65,7 @@ fn proposed_by<'a>(transfer: &Transfer, waiting: Option<&'a Document>) -> Propos
     }
 }
 
-/// The stored action is read again only for a correction, because that of a set is large.
+/// The stored action is read again only for a correction, because that of a batch is large.
 fn waiting_text(approval: &Approval, action: &Action) -> Result<Option<Document>, InternalError> {
     if action.correction().is_some() { waiting_document(approval) } else { Ok(None) }
 }

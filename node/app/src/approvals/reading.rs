@@ -115,7 +115,7 @@ impl Approvals {
             ineffective_reason.add_to_cautions(&mut warnings.cautions);
         }
         warnings.markings.extend(of_dossiers);
-        let set = self.set_view(&approval, &action).await?;
+        let set = self.batch_view(&approval, &action).await?;
         let named_ballots = self.ballots_named_in(&approval.summary);
         let ballot_due = self.agreed_list.consensus().read(|list| ballot_due(list, &action));
         let ballot_due = ballot_due.filter(|_| approval.state == ApprovalState::Pending);
@@ -255,7 +255,7 @@ impl Approvals {
         self.view(person, approval, action, basis, Depth::Whole).await
     }
 
-    /// An approval as a list shows it: without the warnings, for which every text of a set is read.
+    /// An approval as a list shows it: without the warnings, for which every text of a batch is read.
     ///
     /// # Errors
     /// As [`Self::approval`].
@@ -294,7 +294,7 @@ impl Approvals {
         }
     }
 
-    /// What the official lists say against a command that waits alone. A set has that with its items.
+    /// What the official lists say against a command that waits alone. A batch has that with its items.
     ///
     /// # Errors
     /// The store cannot be read.
@@ -343,7 +343,7 @@ const fn can_take_back(action: &Action) -> bool {
     )
 }
 
-/// Whether an action is about a record, a policy, or an item of a set with this id.
+/// Whether an action is about a record, a policy, or an item of a batch with this id.
 fn is_about(action: &Action, id: &str) -> bool {
     match action {
         Action::Set(set) => set

@@ -31,7 +31,7 @@ impl Approvals {
         }
     }
 
-    /// As [`Self::once`], for a set. There is no approval if everything is left out.
+    /// As [`Self::once`], for a batch. There is no approval if everything is left out.
     ///
     /// # Errors
     /// As [`Self::once`].

@@ -58,7 +58,7 @@ impl Approvals {
         self.view_of_request(approval).await
     }
 
-    /// Stores a set without the items that would be refused alone. Those join the ones that are left out.
+    /// Stores a batch without the items that would be refused alone. Those join the ones that are left out.
     #[boxed]
     pub(super) async fn request_batch_as(
         &self,

@@ -63,7 +63,7 @@ impl Approvals {
             }
             Action::Set(set) => {
                 self.ballots.batches.settle_items(&approval.id, &set).await?;
-                let (outcome, open_items) = self.outcome_of_set(&approval.id, &set).await?;
+                let (outcome, open_items) = self.outcome_of_batch(&approval.id, &set).await?;
                 let is_news = if is_pending {
                     open_items == 0
                 } else {

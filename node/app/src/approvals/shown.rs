@@ -12,12 +12,12 @@ use crate::approvals::view::ApprovalView;
 use crate::error::{AppError, InternalError};
 use crate::records::visibility::approval_basis::Basis;
 
-/// An action, or an item of a set, at the moment for which it is shown.
+/// An action, or an item of a batch, at the moment for which it is shown.
 #[derive(Clone, Copy)]
 pub(super) struct ShownAction<'a> {
     pub(super) approval: &'a Approval,
     pub(super) action: &'a Action,
-    /// The action of the approval: the same one, or the set.
+    /// The action of the approval: the same one, or the batch.
     pub(super) whole: &'a Action,
     pub(super) basis: &'a Basis,
     /// When it was decided or expired. Until then it is shown with today's texts.
@@ -87,7 +87,7 @@ impl<'a> ShownAction<'a> {
 }
 
 impl Approvals {
-    /// Notes the text of the entry before a decision. A set names its texts itself.
+    /// Notes the text of the entry before a decision. A batch names its texts itself.
     pub(super) async fn keep_entry_text(&self, view: &ApprovalView) -> Result<(), AppError> {
         let Some(text) = self.agreed_list.consensus().read(|list| ShownAction::of(view).entry_text(list)) else {
             return Ok(());

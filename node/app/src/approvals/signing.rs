@@ -12,7 +12,7 @@ use comity_store::approvals::ApprovalSignature;
 
 use crate::approvals::to_sign::SIGNATURES_NEEDED;
 use crate::approvals::view::ApprovalView;
-use crate::approvals::{Approvals, is_a_set};
+use crate::approvals::{Approvals, is_batch};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 
@@ -30,7 +30,7 @@ impl Approvals {
     ) -> Result<ApprovalView, AppError> {
         let found = self.own_request(author, id).await?;
         if matches!(found.action, Action::Set(_)) {
-            return Err(is_a_set(id));
+            return Err(is_batch(id));
         }
         if !matches!(found.action, Action::Command(_)) {
             return Err(AppError::Precondition {

@@ -120,7 +120,7 @@ pub(crate) struct UndecidedApproval {
     pub(crate) lapse: Option<Reason>,
 }
 
-/// How far a set is.
+/// How far a batch is.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct BatchView {
     pub counts: BatchCounts,
@@ -130,7 +130,7 @@ pub struct BatchView {
     pub resources: Vec<String>,
 }
 
-/// How a set is approved.
+/// How a batch is approved.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct BatchDecision {
     /// The numbers of the items that are not to be done.
@@ -162,7 +162,7 @@ pub struct ApprovalWarnings {
 pub enum ApproverDecision {
     /// Approved, with the approver's signature if this member requires it.
     Yes(Option<EnvelopeSignature>),
-    /// Approved with a client that shows the items of a set.
+    /// Approved with a client that shows the items of a batch.
     YesToSet(BatchDecision),
     /// Refused, with the reason.
     No(String),

@@ -1,4 +1,4 @@
-//! Compares the subjects of a set with each other, with the entries and with the open ballots.
+//! Compares the subjects of a batch with each other, with the entries and with the open ballots.
 
 use std::collections::{BTreeMap, HashMap};
 

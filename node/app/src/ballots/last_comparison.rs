@@ -1,4 +1,4 @@
-//! Keeps the newest comparison of a set's items, so that its pages need not repeat it.
+//! Keeps the newest comparison of a batch's items, so that its pages need not repeat it.
 
 use std::sync::{Arc, Mutex, PoisonError};
 

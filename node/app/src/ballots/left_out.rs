@@ -1,4 +1,4 @@
-//! What is left out of a set, and why.
+//! What is left out of a batch, and why.
 
 use std::collections::BTreeSet;
 
@@ -18,7 +18,7 @@ const ID_MAX_CHARS: usize = 64;
 /// The first of all items with the same key.
 ///
 /// # Errors
-/// There are none, or more than a set can have.
+/// There are none, or more than a batch can have.
 pub(super) fn distinct<T, K: Ord>(field: &str, mut items: Vec<T>, key: impl Fn(&T) -> K) -> Result<Vec<T>, Violations> {
     let mut seen = BTreeSet::new();
     items.retain(|item| seen.insert(key(item)));
@@ -40,7 +40,7 @@ pub(super) fn left_out(id: &str, name: String, error: AppError) -> Result<LeftOu
     Ok(LeftOut { id: id.chars().take(ID_MAX_CHARS).collect(), name, reason: error.reason(), problem, message })
 }
 
-/// INVARIANT: a set has only ballots of the class that was asked for, so that nobody consents unawares to a delisting,
+/// INVARIANT: a batch has only ballots of the class that was asked for, so that nobody consents unawares to a delisting,
 /// an annulment, or a change of keys or members.
 pub(super) fn ensure_class(ballot: &Ballot, class: BallotClass) -> Result<(), AppError> {
     let why = match (BallotClass::of(&ballot.motion), class) {

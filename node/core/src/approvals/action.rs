@@ -117,7 +117,7 @@ impl Action {
         if let Self::Record(RecordAction::Correction(correction)) = self { Some(correction) } else { None }
     }
 
-    /// Its one command, or the items of a set. Empty for other actions.
+    /// Its one command, or the items of a batch. Empty for other actions.
     pub fn commands(&self) -> &[CommandAction] {
         match self {
             Self::Command(command) => std::slice::from_ref(command),

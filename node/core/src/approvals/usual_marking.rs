@@ -1,4 +1,4 @@
-//! The marking that most drafts of a set have. A draft with a higher one may have been taken along by mistake.
+//! The marking that most drafts of a batch have. A draft with a higher one may have been taken along by mistake.
 
 use std::collections::{BTreeMap, BTreeSet};
 

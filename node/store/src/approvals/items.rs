@@ -1,4 +1,4 @@
-//! The states, results and signatures of the items of a set. An item is marked as submitted before its command leaves this node, and
+//! The states, results and signatures of the items of a batch. An item is marked as submitted before its command leaves this node, and
 //! gets its result afterwards.
 
 use std::collections::{BTreeMap, BTreeSet};

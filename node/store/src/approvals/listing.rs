@@ -24,7 +24,7 @@ impl Approvals {
     }
 
     /// As [`Self::list`], for those that run or may still be approved. Expired ones stay pending for ever, and are
-    /// not read unless they have an outcome, as a set that was begun has.
+    /// not read unless they have an outcome, as a batch that was begun has.
     #[boxed]
     pub async fn undecided(
         &self,

@@ -149,7 +149,7 @@ pub struct ApprovalSignature {
     pub at: Timestamp,
 }
 
-/// How an item of a set ended.
+/// How an item of a batch ended.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ItemResult {
     pub number: usize,

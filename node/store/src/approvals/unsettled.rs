@@ -56,7 +56,7 @@ impl Approvals {
             .await
     }
 
-    /// The numbers of the items of a set that have committed after the set was refused.
+    /// The numbers of the items of a batch that have committed after the batch was refused.
     #[boxed]
     pub async fn late_items(&self, id: &str) -> Result<Vec<usize>, StoreError> {
         let select = "SELECT number FROM approval_item WHERE approval = $1 AND is_stopped = 1 AND state = 'done'";

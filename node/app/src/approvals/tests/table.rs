@@ -110,7 +110,7 @@ async fn crash(node: &TestNode, id: &str) {
     let view = node.approvals.approval(&approver(), id).await.unwrap();
     node.store.approvals().claim(id, &approver(), comity_system::now()).await.unwrap();
     match &view.action {
-        Action::Set(set) => node.ballots.batches.carry_out_set(id, set, [].into()).await.unwrap(),
+        Action::Set(set) => node.ballots.batches.carry_out_batch(id, set, [].into()).await.unwrap(),
         _ => drop(node.approvals.carry_out(&view, &approver(), Vec::new()).await),
     }
     node.store.approvals().put_back(id, None).await.unwrap();

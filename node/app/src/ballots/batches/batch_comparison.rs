@@ -1,4 +1,4 @@
-//! What can be said of an item only when all items of its set are read. The pages of a set share one such reading.
+//! What can be said of an item only when all items of its batch are read. The pages of a batch share one such reading.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -39,8 +39,8 @@ impl Listings {
 }
 
 impl BallotBatches {
-    /// The asked items of a set that waits, with their plans, and the comparison of all. The others are read only if
-    /// something has changed since the last comparison. `versions` are the newest of the set's records.
+    /// The asked items of a batch that waits, with their plans, and the comparison of all. The others are read only if
+    /// something has changed since the last comparison. `versions` are the newest of the batch's records.
     pub(crate) async fn compared_items(
         &self,
         set: &BatchAction,

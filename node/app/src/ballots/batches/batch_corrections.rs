@@ -1,4 +1,4 @@
-//! Requests for a set that takes something back: withdrawals of ballots, or ends of measures.
+//! Requests for a batch that takes something back: withdrawals of ballots, or ends of measures.
 
 use comity_core::approvals::action::CommandAction;
 use comity_core::list::tabled_together::BallotClass;
@@ -39,7 +39,7 @@ impl BallotBatches {
                 let checked = withdrawal.and_then(|(item, ballot)| {
                     self.planner.check_on_list(&item)?;
                     ensure_class(&ballot, class)?;
-                    // Only who may see all of its proposals sees a set.
+                    // Only who may see all of its proposals sees a batch.
                     let is_visible = item.about().records.iter().all(|id| visible.contains_key(id));
                     is_visible.then_some(item).ok_or(AppError::NotFound("proposal"))
                 });
@@ -49,7 +49,7 @@ impl BallotBatches {
                 }
             }
         }
-        self.asked_set(author, items, left)
+        self.batch_request(author, items, left)
     }
 
     /// Asks that measures of this member be ended, each as of its day.
@@ -74,6 +74,6 @@ impl BallotBatches {
                 Err(error) => left.push(left_out(&entry.to_string(), self.name_of_entry(&entry).await?, error)?),
             }
         }
-        self.asked_set(author, items, left)
+        self.batch_request(author, items, left)
     }
 }

@@ -1,4 +1,4 @@
-//! Requests for a set that keeps entries or takes them off the list: reviews, delistings, and objections to those.
+//! Requests for a batch that keeps entries or takes them off the list: reviews, delistings, and objections to those.
 
 use comity_core::approvals::action::CommandAction;
 use comity_core::list::tabled_together::BallotClass;
@@ -67,7 +67,7 @@ impl BallotBatches {
                 Err(error) => left.push(left_out(&entry.to_string(), self.name_of_entry(&entry).await?, error)?),
             }
         }
-        self.asked_set(author, items, left)
+        self.batch_request(author, items, left)
     }
 
     /// Asks that this member object to delistings, which ends them.
@@ -99,6 +99,6 @@ impl BallotBatches {
         if let Some(first) = items.first() {
             self.submitter.ensure_form(&self.submitter.prepare(first).await?)?;
         }
-        self.asked_set(author, items, left)
+        self.batch_request(author, items, left)
     }
 }

@@ -1,4 +1,4 @@
-//! Requests for a set of tablings, votes or measures. Each item is checked as a single request is.
+//! Requests for a batch of tablings, votes or measures. Each item is checked as a single request is.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -90,7 +90,7 @@ impl BallotBatches {
         BallotClass::of(&tabled_by(item).or_else(answered)?)
     }
 
-    pub(super) fn asked_set(
+    pub(super) fn batch_request(
         &self,
         author: &SpiffeId,
         items: Vec<CommandAction>,
@@ -100,7 +100,7 @@ impl BallotBatches {
         Ok(BatchRequest { asked, left_out })
     }
 
-    /// Moves each item of a set that has a refusal to those that are left out. `refusals` are in the order of the items.
+    /// Moves each item of a batch that has a refusal to those that are left out. `refusals` are in the order of the items.
     pub(crate) async fn leave_out(
         &self,
         set: &mut BatchRequest,
@@ -169,7 +169,7 @@ impl BallotBatches {
                 }
             }
         }
-        self.asked_set(author, items, left)
+        self.batch_request(author, items, left)
     }
 
     async fn tabling_item(
@@ -227,7 +227,7 @@ impl BallotBatches {
         if let Some(first) = items.first() {
             self.submitter.ensure_form(&self.submitter.prepare(first).await?)?;
         }
-        self.asked_set(author, items, left)
+        self.batch_request(author, items, left)
     }
 
     fn vote_item(
@@ -266,7 +266,7 @@ impl BallotBatches {
             }
             tokio::task::yield_now().await;
         }
-        self.asked_set(author, items, left)
+        self.batch_request(author, items, left)
     }
 
     /// Empty if there is no such entry.

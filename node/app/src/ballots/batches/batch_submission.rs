@@ -1,4 +1,4 @@
-//! Carries out the approved items of a set.
+//! Carries out the approved items of a batch.
 
 use std::collections::BTreeMap;
 
@@ -22,7 +22,7 @@ impl BallotBatches {
     ///
     /// # Errors
     /// Too few nodes answer, or this node failed. The results so far are stored, and another call continues.
-    pub(crate) async fn carry_out_set(
+    pub(crate) async fn carry_out_batch(
         &self,
         approval: &str,
         set: &BatchAction,

@@ -1,4 +1,4 @@
-//! Finds the items of a set that an approver should look at first.
+//! Finds the items of a batch that an approver should look at first.
 
 use std::collections::BTreeMap;
 
@@ -19,7 +19,7 @@ use crate::ballots::planning::plans::CommandPlan;
 use crate::error::AppError;
 use crate::records::notes::stored::{ExcludedFromBatch, JoinedByName, LeftOut};
 
-/// The notes on the drafts of a set, by their ids.
+/// The notes on the drafts of a batch, by their ids.
 struct DraftNotes {
     struck: BTreeMap<String, ExcludedFromBatch>,
     joined: BTreeMap<String, JoinedByName>,
@@ -27,7 +27,7 @@ struct DraftNotes {
 }
 
 impl BallotCautions {
-    /// The items that need attention, by their number. `items` are some or all of the set that was compared.
+    /// The items that need attention, by their number. `items` are some or all of the batch that was compared.
     pub(crate) async fn attention(
         &self,
         (reader, requester): (&SpiffeId, &SpiffeId),

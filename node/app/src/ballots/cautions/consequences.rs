@@ -62,7 +62,7 @@ impl BallotCautions {
         let mut each = Vec::new();
         for command in action.commands() {
             each.push(self.consequences_of_command(command));
-            // A set of 1,000 must not block the runtime.
+            // A batch of 1,000 must not block the runtime.
             tokio::task::yield_now().await;
         }
         let is_counted = |kind| matches!(kind, BatchKind::Vote(_) | BatchKind::DelistingVote(_) | BatchKind::Object);

@@ -1,4 +1,4 @@
-//! What an approver should know of an entry before a command keeps or delists it, alone or in a set.
+//! What an approver should know of an entry before a command keeps or delists it, alone or in a batch.
 
 use std::collections::{BTreeMap, BTreeSet};
 

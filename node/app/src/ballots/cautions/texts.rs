@@ -1,4 +1,4 @@
-//! What people should know of a command before it enters the log, whether it is requested alone or in a set.
+//! What people should know of a command before it enters the log, whether it is requested alone or in a batch.
 
 use std::collections::BTreeMap;
 
@@ -259,7 +259,7 @@ impl BallotCautions {
         Ok(())
     }
 
-    /// Leaves out of a set what tables or votes for the listing of a subject that seems to have been annulled.
+    /// Leaves out of a batch what tables or votes for the listing of a subject that seems to have been annulled.
     ///
     /// INVARIANT: a filter relists no annulled subject. It takes one along only to object, or to vote against it.
     ///

@@ -1,4 +1,4 @@
-//! The items of a set as they are now: what each is about, and whether it can still be done.
+//! The items of a batch as they are now: what each is about, and whether it can still be done.
 
 use std::collections::{BTreeMap, HashMap};
 
@@ -76,7 +76,7 @@ struct LoadedItems {
 }
 
 impl BallotPlanner {
-    /// The items with these numbers. The caller has checked that the person may see the set. Only those for which `is_asked` holds
+    /// The items with these numbers. The caller has checked that the person may see the batch. Only those for which `is_asked` holds
     /// are checked and get their command.
     pub(crate) async fn set_items(
         &self,
@@ -157,14 +157,14 @@ impl BallotPlanner {
         }
     }
 
-    /// If no item of a set that was never begun can be done any more, the reason of the first.
+    /// If no item of a batch that was never begun can be done any more, the reason of the first.
     pub(crate) async fn why_no_item_is_left(&self, set: &BatchAction) -> Result<Option<Reason>, AppError> {
         let obstacles = self.obstacles_to_all(set, &Vec::from_iter(1..=set.items().len())).await?.unwrap_or_default();
         let may_pass = obstacles.iter().any(|error| error.reason().will_pass());
         Ok(obstacles.first().filter(|_| !may_pass).map(AppError::reason))
     }
 
-    /// Why each of these items of a set that was never begun would fail. `None` if one would not. Usually only the
+    /// Why each of these items of a batch that was never begun would fail. `None` if one would not. Usually only the
     /// first item is read.
     pub(crate) async fn obstacles_to_all(
         &self,

@@ -1,4 +1,4 @@
-//! Plans this member's commands, whether they are requested alone or in a set.
+//! Plans this member's commands, whether they are requested alone or in a batch.
 
 use comity_core::approvals::action::CommandAction;
 use comity_core::approvals::approval::CautionCode;
@@ -31,7 +31,7 @@ pub(crate) struct InLog {
     pub(crate) hash: Hex32,
 }
 
-/// The proposal that a command tables, as it is now. A set reads those of its items together.
+/// The proposal that a command tables, as it is now. A batch reads those of its items together.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Draft<'a> {
     pub(crate) row: Option<&'a StoredRecord>,

@@ -1,4 +1,4 @@
-//! Finds the ballots that a request for a set names.
+//! Finds the ballots that a request for a batch names.
 
 use comity_core::list::{Ballot, BallotId};
 use comity_core::values::canonical::Hex32;

@@ -1,4 +1,4 @@
-//! One person acknowledges a set of ballots.
+//! One person acknowledges a batch of ballots.
 
 use comity_core::SpiffeId;
 use comity_core::approvals::approval::LeftOut;
@@ -43,7 +43,7 @@ impl BallotRequests {
         class: BallotClass,
     ) -> Result<Acknowledgements, AppError> {
         let ballots = distinct("ballots", ballots, |it| self.reader.full_id(&it.ballot))?;
-        self.agreed_list.read_barrier_for_set().await?;
+        self.agreed_list.read_barrier_for_batch().await?;
         let (ids, signatures): (Vec<_>, Vec<_>) = ballots.into_iter().map(|it| (it.ballot, it.signed)).unzip();
         let is_signed = signatures.iter().any(Option::is_some);
         let (mut results, mut commands) = (Vec::new(), Vec::new());

@@ -28,7 +28,7 @@ impl BallotRequests {
         Ok(ApprovalRequest::new(author, self.check_measure(&entry, measure)?, summary, None))
     }
 
-    /// The action that attaches a measure, alone or in a set.
+    /// The action that attaches a measure, alone or in a batch.
     pub(crate) fn check_measure(&self, entry: &EntryId, measure: Measure) -> Result<CommandAction, AppError> {
         let mut violations = Violations::default();
         measure.check_new("measure", &mut violations);

@@ -10,7 +10,7 @@ use crate::error::AppError;
 
 /// How often a command is submitted while the nodes are too busy for it. Each time can take 15 seconds.
 const BUSY_ATTEMPTS_MAX: usize = 40;
-/// How long a set waits while other sets fill this node's places for commands.
+/// How long a batch waits while other sets fill this node's places for commands.
 const BUSY_PAUSE: std::time::Duration = std::time::Duration::from_secs(2);
 
 /// The results of [`BallotSubmitter::submit_all`].
@@ -60,6 +60,6 @@ impl BallotSubmitter {
         if self.quorum.is_lost() {
             return false;
         }
-        self.agreed_list.commands_applied() != applied_before || self.agreed_list.read_barrier_for_set().await.is_ok()
+        self.agreed_list.commands_applied() != applied_before || self.agreed_list.read_barrier_for_batch().await.is_ok()
     }
 }

@@ -102,15 +102,15 @@ impl Note for ExportedPage {
 }
 
 /// Whether one person may see each set that was looked at so far, by its id.
-pub(crate) type VisibleSets = BTreeMap<String, bool>;
+pub(crate) type VisibleBatches = BTreeMap<String, bool>;
 
 impl RecordNotes {
     /// Whether the set from which a draft was struck may be named to a person.
-    pub(crate) async fn may_see_set(
+    pub(crate) async fn may_see_batch(
         &self,
         person: &SpiffeId,
         id: &str,
-        known: &mut VisibleSets,
+        known: &mut VisibleBatches,
     ) -> Result<bool, AppError> {
         if !known.contains_key(id)
             && let Some(set) = self.store.approvals().get(id).await.map_err(InternalError::Store)?

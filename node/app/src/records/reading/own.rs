@@ -10,7 +10,7 @@ use comity_core::{MemberId, RecordId, SpiffeId};
 use comity_store::records::StoredRecord;
 
 use crate::error::{AppError, InternalError};
-use crate::records::notes::stored::VisibleSets;
+use crate::records::notes::stored::VisibleBatches;
 use crate::records::reading::RecordReader;
 use crate::records::view::OwnRecord;
 
@@ -34,12 +34,12 @@ impl RecordReader {
         let mut struck = self.notes.struck_among(&rows).await?;
         let left_out = self.notes.left_out_among(&rows).await?;
         let mut own = Vec::with_capacity(rows.len());
-        let mut sets = VisibleSets::new();
+        let mut sets = VisibleBatches::new();
         for row in rows {
             let of = row.id;
             let blind = causes.remove(&of).unwrap_or_default();
             let (is_struck, struck_from) = match struck.remove(&of) {
-                Some(set) => (true, self.notes.may_see_set(person, &set, &mut sets).await?.then_some(set)),
+                Some(set) => (true, self.notes.may_see_batch(person, &set, &mut sets).await?.then_some(set)),
                 None => (false, None),
             };
             let ballot = self.ballot_of_version(&row).await?;

@@ -1,4 +1,4 @@
-//! The first page of a set: its summary and the form for the decision, and afterwards the result of each item.
+//! The first page of a batch: its summary and the form for the decision, and afterwards the result of each item.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,4 +1,4 @@
-//! Approves a set, without the items that the person has struck.
+//! Approves a batch, without the items that the person has struck.
 
 use comity_client::answer::{Approval, ApprovalState, BatchItem};
 use comity_client::signing::ItemSignature;
@@ -54,7 +54,7 @@ async fn signatures(
     approval: &Approval,
     review: &Review,
 ) -> Result<Vec<ItemSignature>, Problem> {
-    // The node refuses a set that has ended, or that is not the one that was shown.
+    // The node refuses a batch that has ended, or that is not the one that was shown.
     if approval.signatures_needed == 0
         || approval.state != ApprovalState::Pending
         || approval.etag != visit.typed("etag")

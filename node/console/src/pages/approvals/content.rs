@@ -89,7 +89,7 @@ pub(super) struct ApprovalContent {
     pub(super) omissions: Vec<String>,
 }
 
-/// An approval, or an item of a set.
+/// An approval, or an item of a batch.
 pub(super) struct Source<'a> {
     pub(super) details: Option<&'a Details>,
     pub(super) details_json: Option<&'a Value>,

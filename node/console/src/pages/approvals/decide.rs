@@ -55,7 +55,7 @@ pub(super) async fn decide(visit: &RequestContext) -> Result<Done, Problem> {
     }
     let id: ApprovalId = visit.parsed_id("id")?;
     let approval = match approve {
-        // Only the form of a set has this field.
+        // Only the form of a batch has this field.
         true if visit.typed.raw("struck").is_some() => batch_decision::approve(visit, &id).await?,
         true => {
             if !visit.typed(endings::FIELD).is_empty() {

@@ -1,4 +1,4 @@
-//! An item of a set in words: its name and its result.
+//! An item of a batch in words: its name and its result.
 
 use comity_client::answer::{BatchItem, ItemState};
 use comity_core::RecordId;
@@ -46,7 +46,7 @@ pub(in crate::pages) fn address_of(id: &str) -> String {
     }
 }
 
-/// Its status, with what it did or why it was not done. `has_ended` is about the set.
+/// Its status, with what it did or why it was not done. `has_ended` is about the batch.
 pub(super) fn result(language: Language, item: &BatchItem, has_ended: bool) -> Cell {
     let words = Words::of(language);
     if item.outcome.as_ref().is_some_and(|outcome| outcome.code == Some(Outcome::Submitted)) {

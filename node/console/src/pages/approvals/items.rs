@@ -1,4 +1,4 @@
-//! The texts of a set, page by page, with a box to strike each item.
+//! The texts of a batch, page by page, with a box to strike each item.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,4 @@
-//! The legal act, the measure and the date of each item, in the tables of a set of measures.
+//! The legal act, the measure and the date of each item, in the tables of a batch of measures.
 
 use std::collections::BTreeMap;
 
@@ -19,7 +19,7 @@ texts! { struct Words {
     ends: "End: {}", "Fin : {}";
 } }
 
-/// Further columns of a set's tables. There are none for a set of another kind.
+/// Further columns of a batch's tables. There are none for a batch of another kind.
 #[derive(Default)]
 pub(super) struct MeasureColumns {
     pub(super) headings: Vec<&'static str>,

@@ -1,4 +1,4 @@
-//! The table with which a set begins: every name, with what needs attention.
+//! The table with which a batch begins: every name, with what needs attention.
 
 use comity_client::answer::BatchItem;
 use comity_core::approvals::approval::ApprovalId;

@@ -20,7 +20,7 @@ pub struct Act {
     pub entry: Option<EntryId>,
     /// The motion that is tabled, or that of the ballot acted on.
     pub motion: Option<Motion>,
-    /// How many records it is about, or how many items a set has.
+    /// How many records it is about, or how many items a batch has.
     pub records: usize,
     /// The use that a request or a grant names.
     pub intended_use: Option<IntendedUse>,

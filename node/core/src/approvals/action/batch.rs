@@ -29,7 +29,7 @@ enum Stored {
         items: Vec<CommandAction>,
         #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
         entry_texts: BTreeMap<EntryId, Hex32>,
-        /// A client that does not know this field cannot read the set, and so does not take it for one of listings.
+        /// A client that does not know this field cannot read the batch, and so does not take it for one of listings.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         about_delistings: bool,
     },

@@ -3,7 +3,7 @@
 use crate::approvals::approval_kind::ApprovalKind;
 use crate::list::Choice;
 
-/// What all items of a set do.
+/// What all items of a batch do.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum BatchKind {
     Table,

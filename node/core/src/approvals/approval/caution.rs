@@ -1,4 +1,4 @@
-//! Why a person should look closely at a request, a ballot or an item of a set.
+//! Why a person should look closely at a request, a ballot or an item of a batch.
 
 use crate::list::{BallotId, BallotOutcome, Choice, EntryId, Ground, Motion};
 use crate::members::member::MemberId;

@@ -1,11 +1,11 @@
-//! The items of a set: which were left out, and how far the others are.
+//! The items of a batch: which were left out, and how far the others are.
 
 use std::str::FromStr;
 
 use crate::messages::reason::Reason;
 use crate::values::violation::FieldProblem;
 
-/// Something that was named in a request and is not in the set.
+/// Something that was named in a request and is not in the batch.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LeftOut {
     /// Of the proposal, ballot or entry.
@@ -46,7 +46,7 @@ impl ItemState {
         }
     }
 
-    /// Whether an approval of the set would still submit it.
+    /// Whether an approval of the batch would still submit it.
     pub const fn is_open(self) -> bool {
         matches!(self, Self::Waiting | Self::Submitted)
     }
@@ -64,7 +64,7 @@ impl FromStr for ItemState {
     }
 }
 
-/// How many items a set has, and how many of them have ended in each way.
+/// How many items a batch has, and how many of them have ended in each way.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct BatchCounts {
     pub items: usize,
