@@ -177,8 +177,8 @@ impl Policies {
     }
 
     /// An action says all that it writes, so its plan is only that nothing prevents it. Its text is checked at the request.
-    pub(crate) async fn plan(&self, occasion: PlanContext<'_>, action: &PolicyAction) -> PlanResult<()> {
-        let changed = self.replaced_unseen(occasion, action).await?;
+    pub(crate) async fn plan(&self, context: PlanContext<'_>, action: &PolicyAction) -> PlanResult<()> {
+        let changed = self.replaced_unseen(context, action).await?;
         if !changed.is_empty() {
             let problem =
                 "another version is in force than the one that you changed: take the one in force, and change it again";
@@ -195,7 +195,7 @@ impl Policies {
     }
 
     /// The policies of which an action would undo a version that its author has not seen.
-    async fn replaced_unseen(&self, occasion: PlanContext<'_>, action: &PolicyAction) -> Result<Vec<String>, AppError> {
+    async fn replaced_unseen(&self, context: PlanContext<'_>, action: &PolicyAction) -> Result<Vec<String>, AppError> {
         let (text, replaces): (_, Vec<(MemberId, Option<u64>)>) = match action {
             PolicyAction::Policy { party, text, replaces } => (text, vec![(*party, *replaces)]),
             PolicyAction::Policies(shared) => {
@@ -211,7 +211,7 @@ impl Policies {
             (Some(current), Some(replaces)) => current.ordinal != replaces,
             // A request of 0.8.0 may name no version.
             (Some(current), None) => {
-                occasion.is_open() && occasion.approval().is_some_and(|approval| current.at >= approval.created)
+                context.is_open() && context.approval().is_some_and(|approval| current.at >= approval.created)
             }
         };
         let resources = action.resources().into_iter().zip(replaces);
@@ -414,15 +414,15 @@ impl Policies {
     /// Carries out an action. It is planned again under the lock, because another may have come first.
     pub(crate) async fn commit(
         &self,
-        occasion: PlanContext<'_>,
+        context: PlanContext<'_>,
         action: &PolicyAction,
         approver: &SpiffeId,
     ) -> Result<Outcome, AppError> {
         let _guard = self.apply_lock.lock().await;
-        self.plan(occasion, action).await?;
+        self.plan(context, action).await?;
         // A policy for a party that is admitted anew must not be applied before that is noted.
         self.note_expulsions().await?;
-        let author = occasion.author();
+        let author = context.author();
         let outcome = match action {
             PolicyAction::Policy { party, text, .. } => self.apply_policy(*party, text.clone(), author, approver).await,
             PolicyAction::Policies(shared) => self.apply_policies(shared, author, approver).await,

@@ -319,13 +319,13 @@ impl Recalls {
     /// These actions say all that they write, so their plan is only that nothing prevents it.
     ///
     /// INVARIANT: no share and no edit prevents a recall or a taking back.
-    pub(crate) async fn plan(&self, occasion: PlanContext<'_>, action: &RecallAction) -> PlanResult<()> {
+    pub(crate) async fn plan(&self, context: PlanContext<'_>, action: &RecallAction) -> PlanResult<()> {
         match action {
             RecallAction::Recall { recall, id, .. } => self.plan_recall(recall.about, *id).await,
-            RecallAction::RecallLost { record: Some(record), .. } => Ok(self.ensure_is_lost(occasion, *record).await?),
+            RecallAction::RecallLost { record: Some(record), .. } => Ok(self.ensure_is_lost(context, *record).await?),
             RecallAction::HoldCopy { record, because: Some(_) } => Ok(self.ensure_has_copy(*record).await?),
-            RecallAction::Erase(erasure) => self.plan_erasure(occasion, erasure).await,
-            RecallAction::EraseMany(erasures) => Ok(self.plan_erasures(occasion, erasures).await?),
+            RecallAction::Erase(erasure) => self.plan_erasure(context, erasure).await,
+            RecallAction::EraseMany(erasures) => Ok(self.plan_erasures(context, erasures).await?),
             RecallAction::RecallLost { record: None, .. }
             | RecallAction::HoldCopy { because: None, .. }
             | RecallAction::TakeBack(_)

@@ -55,15 +55,15 @@ impl Change {
 ///
 /// INVARIANT: gains are those of an active party, or a readmission would release what nobody saw. A party loses only
 /// what it holds.
-pub fn compare(situation: &DeliveryInputs, steps: &[Step]) -> Comparison {
-    let is_active = situation.status == PartyStatus::Active;
-    let mut under_old = situation.as_if_active();
+pub fn compare(inputs: &DeliveryInputs, steps: &[Step]) -> Comparison {
+    let is_active = inputs.status == PartyStatus::Active;
+    let mut under_old = inputs.as_if_active();
     let mut under_new = under_old;
     let mut comparison = Comparison::default();
     let mut may_have_now = None;
     let mut most_gained = None;
     for (index, step) in steps.iter().enumerate() {
-        let held = if is_active { under_new.held_view() } else { under_new.held_view().min(situation.held_view()) };
+        let held = if is_active { under_new.held_view() } else { under_new.held_view().min(inputs.held_view()) };
         under_old = left_alone(under_old, step);
         under_new = under_new.after(deliver(&under_new, step.after, step.at));
         let before = under_old.held_view();
@@ -96,12 +96,12 @@ pub fn compare(situation: &DeliveryInputs, steps: &[Step]) -> Comparison {
 ///
 /// INVARIANT: the gains are those of an active party, because nobody is asked again on a readmission.
 pub fn gains_by_share(shared: &DeliveryInputs, permissions: &[(Timestamp, Permission)]) -> Vec<Change> {
-    let mut situation = shared.as_if_active();
+    let mut inputs = shared.as_if_active();
     let mut most_gained = None;
     let mut gains = Vec::new();
     for (index, &(at, permission)) in permissions.iter().enumerate() {
-        let delivery = deliver(&situation, permission, at);
-        situation = situation.after(delivery);
+        let delivery = deliver(&inputs, permission, at);
+        inputs = inputs.after(delivery);
         if delivery.view() <= most_gained {
             continue;
         }
@@ -118,11 +118,9 @@ pub fn gains_by_share(shared: &DeliveryInputs, permissions: &[(Timestamp, Permis
 
 /// The situation after a step under the policy in force. A copy whose share is paused by a restore stays until its
 /// record is decided again, which the new policy would bring about. So its end counts as that policy's doing.
-fn left_alone(situation: DeliveryInputs, step: &Step) -> DeliveryInputs {
-    match deliver(&situation, step.before, step.at) {
-        Delivery::Nothing(_) if situation.pauses.by_restore && !matches!(situation.holds, PartyCopyState::Lost(_)) => {
-            situation
-        }
-        delivery => situation.after(delivery),
+fn left_alone(inputs: DeliveryInputs, step: &Step) -> DeliveryInputs {
+    match deliver(&inputs, step.before, step.at) {
+        Delivery::Nothing(_) if inputs.pauses.by_restore && !matches!(inputs.holds, PartyCopyState::Lost(_)) => inputs,
+        delivery => inputs.after(delivery),
     }
 }

@@ -108,11 +108,11 @@ pub enum Delivery {
 }
 
 /// What a party gets of a record at an instant.
-pub fn deliver(situation: &DeliveryInputs, permission: Permission, at: Timestamp) -> Delivery {
-    if situation.is_withdrawn {
+pub fn deliver(inputs: &DeliveryInputs, permission: Permission, at: Timestamp) -> Delivery {
+    if inputs.is_withdrawn {
         return Delivery::Nothing(NoAccess::Withdrawn);
     }
-    let terms = match (situation.share, situation.status, situation.holds) {
+    let terms = match (inputs.share, inputs.status, inputs.holds) {
         (ShareState::TakenBack, ..) => return Delivery::Nothing(NoAccess::NotReleasable),
         // INVARIANT: a party that is not active loses only what people took back. Any other retraction would tell it
         // what has changed.
@@ -125,7 +125,7 @@ pub fn deliver(situation: &DeliveryInputs, permission: Permission, at: Timestamp
     if !terms.holds(at) {
         return Delivery::Nothing(NoAccess::Expired);
     }
-    let limit = situation.limit();
+    let limit = inputs.limit();
     let permitted = match (permission, limit) {
         (Ok(permitted), _) => permitted,
         // Another policy or an upgrade would not help, so they are not named as the cause.
@@ -144,8 +144,8 @@ pub fn deliver(situation: &DeliveryInputs, permission: Permission, at: Timestamp
     };
     // INVARIANT: a share from a backup gives a party no more than it has shown to have, in the same version and on the
     // same terms.
-    match situation.holds {
-        _ if !situation.pauses.by_restore => Delivery::Send { view, terms, pause },
+    match inputs.holds {
+        _ if !inputs.pauses.by_restore => Delivery::Send { view, terms, pause },
         PartyCopyState::Copy(copy) if copy.is_as_shared() && view <= copy.view => Delivery::Send { view, terms, pause },
         // A narrower policy must take effect, but a narrower copy would have the text and the terms of the backup.
         PartyCopyState::Copy(copy) if view < copy.view => Delivery::Nothing(NoAccess::Withheld),
@@ -164,16 +164,16 @@ pub fn deliver(situation: &DeliveryInputs, permission: Permission, at: Timestamp
 /// Whether the pause after a restore can end by itself: the party has the present version on the share's terms, and the
 /// policy never gives it more than it is left with now. `permissions` are those of now, and of each later time at which
 /// a rule ends.
-pub fn ends_pause_of_restore(situation: &DeliveryInputs, permissions: &[(Timestamp, Permission)]) -> bool {
-    let is_proven = matches!(situation.holds, PartyCopyState::Copy(copy) if copy.is_as_shared());
-    let is_paused = situation.pauses.by_restore && matches!(situation.share, ShareState::Shared(_));
+pub fn ends_pause_of_restore(inputs: &DeliveryInputs, permissions: &[(Timestamp, Permission)]) -> bool {
+    let is_proven = matches!(inputs.holds, PartyCopyState::Copy(copy) if copy.is_as_shared());
+    let is_paused = inputs.pauses.by_restore && matches!(inputs.share, ShareState::Shared(_));
     let Some(&(now, permission)) = permissions.first().filter(|_| is_paused && is_proven) else { return false };
-    let left = match deliver(situation, permission, now) {
+    let left = match deliver(inputs, permission, now) {
         Delivery::Send { view, .. } => Some(view),
         Delivery::Nothing(_) => None,
         Delivery::Keep(_) => return false,
     };
-    let unpaused = DeliveryInputs { pauses: Pauses { by_restore: false, ..situation.pauses }, ..*situation };
+    let unpaused = DeliveryInputs { pauses: Pauses { by_restore: false, ..inputs.pauses }, ..*inputs };
     permissions.iter().all(|(at, permission)| deliver(&unpaused, *permission, *at).view() <= left)
 }
 

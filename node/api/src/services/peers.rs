@@ -78,8 +78,8 @@ impl v1::peer_service_server::PeerService for Peers {
         self.node.exchange.note_refused(partner, first.refused_numbers).await.map_err(status::of)?;
         let (answers, outgoing) = mpsc::channel(1);
         let lifetime = caller.lifetime.clone();
-        let underway = InFlightPages::new(open.paced, self.node.exchange.receipt_timeout());
-        let sender = Sender { node: std::sync::Arc::clone(&self.node), caller, partner, answers, underway };
+        let in_flight = InFlightPages::new(open.paced, self.node.exchange.receipt_timeout());
+        let sender = Sender { node: std::sync::Arc::clone(&self.node), caller, partner, answers, in_flight };
         tokio::spawn(sender.run(sent, asked, permit));
         Ok(Response::new(within(lifetime, ReceiverStream::new(outgoing))))
     }
@@ -114,7 +114,7 @@ struct Sender {
     caller: Caller,
     partner: MemberId,
     answers: mpsc::Sender<Result<v1::ExchangeResponse, Status>>,
-    underway: InFlightPages,
+    in_flight: InFlightPages,
 }
 
 /// How far a round of sending came.
@@ -172,10 +172,10 @@ impl Sender {
                     ));
                 }
             };
-            let sent = self.underway.pages();
+            let sent = self.in_flight.pages();
             let last = self.node.exchange.acknowledge(self.partner, &receipt, sent).await.map_err(status::of)?;
             self.node.exchange.note_refused(self.partner, message.refused_numbers).await.map_err(status::of)?;
-            self.underway.arrived(last);
+            self.in_flight.arrived(last);
         }
         Ok(())
     }
@@ -210,7 +210,7 @@ impl Sender {
                     self.notice(v1::ExchangeNotice { recalls: true, ..Default::default() }).await?;
                 }
             }
-            let quiet = had_room && self.underway.is_empty();
+            let quiet = had_room && self.in_flight.is_empty();
             // INVARIANT: a suspended or expelled party is never told that it is up to date. Once it has acknowledged its
             // retractions, it is refused. That is how its node learns of its status, and it asks again after a pause.
             if quiet && is_left_out {
@@ -233,10 +233,10 @@ impl Sender {
             if let Err(error) = self.node.exchange.record_refusals(self.partner).await {
                 tracing::error!(%error, partner = %self.partner, "what was refused is not recorded yet: it is tried again");
             }
-            let overdue = self.underway.overdue();
+            let overdue = self.in_flight.overdue();
             let event = tokio::select! {
-                () = self.underway.receipted.notified() => Event::Receipt,
-                changed = news.changed(), if self.underway.has_room(None) => match changed {
+                () = self.in_flight.receipted.notified() => Event::Receipt,
+                changed = news.changed(), if self.in_flight.has_room(None) => match changed {
                     Ok(()) => Event::News,
                     Err(_) => Event::End,
                 },
@@ -275,8 +275,8 @@ impl Sender {
         let mut ready: Option<Page> = None;
         loop {
             let made = ready.as_ref().map_or(sent, |page| page.sent.last_number);
-            let room = self.underway.has_room(ready.as_ref().map(Page::bytes));
-            let full_bytes = self.underway.page_bytes();
+            let room = self.in_flight.has_room(ready.as_ref().map(Page::bytes));
+            let full_bytes = self.in_flight.page_bytes();
             let next = async {
                 match room {
                     true => self.node.exchange.next_page_of(self.partner, made, full_bytes).await.map_err(status::of),
@@ -308,7 +308,7 @@ impl Sender {
         let items = page.items.into_iter().map(|i| v1::SealedItem { salt: i.salt.0.to_vec(), item: i.bytes }).collect();
         let message = v1::Page { envelope: page.envelope, items, next_cursor: page.next_cursor };
         // Before it is sent: its receipt may come at once.
-        self.underway.add(page.sent, bytes);
+        self.in_flight.add(page.sent, bytes);
         self.send(Answer::Page(message)).await
     }
 

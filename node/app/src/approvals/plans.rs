@@ -26,9 +26,9 @@ impl Approvals {
         approval: &Approval,
         action: &Action,
     ) -> Result<Option<ActionObstacle>, AppError> {
-        let occasion = PlanContext::Page { approval, reader };
-        let mut planned = self.plan(occasion, action).await;
-        if planned.is_ok() && occasion.is_open() {
+        let context = PlanContext::Page { approval, reader };
+        let mut planned = self.plan(context, action).await;
+        if planned.is_ok() && context.is_open() {
             planned = self.ensure_may_begin(approval, action).await.map_err(ActionObstacle::from);
         }
         match planned {
@@ -89,43 +89,43 @@ impl Approvals {
         self.ensure_node_key_is_free(action).await
     }
 
-    async fn plan(&self, occasion: PlanContext<'_>, action: &Action) -> PlanResult<()> {
+    async fn plan(&self, context: PlanContext<'_>, action: &Action) -> PlanResult<()> {
         match action {
-            Action::Command(action) => self.ballots.planner.plan(occasion, action).await.map(drop),
-            Action::Record(action) => self.plan_on_records(occasion, action).await.map(drop),
-            Action::Recall(action) => self.recalls.plan(occasion, action).await,
-            Action::Policy(action) => self.policies.plan(occasion, action).await,
+            Action::Command(action) => self.ballots.planner.plan(context, action).await.map(drop),
+            Action::Record(action) => self.plan_on_records(context, action).await.map(drop),
+            Action::Recall(action) => self.recalls.plan(context, action).await,
+            Action::Policy(action) => self.policies.plan(context, action).await,
             Action::Pins(action) => self.pins.plan(action),
             Action::Log(LogAction::DeclareLoss { lost, reason }) => {
-                Ok(self.rollback_check.plan_loss(occasion, lost, reason).await.map(drop)?)
+                Ok(self.rollback_check.plan_loss(context, lost, reason).await.map(drop)?)
             }
             Action::Set(_) => Ok(()),
         }
     }
 
-    async fn plan_on_records(&self, occasion: PlanContext<'_>, action: &RecordAction) -> PlanResult<RecordPlan> {
+    async fn plan_on_records(&self, context: PlanContext<'_>, action: &RecordAction) -> PlanResult<RecordPlan> {
         match action {
             RecordAction::Share { records, parties, until } => {
-                let plan = self.records.sharing.plan_share(occasion, records, parties, *until).await?;
-                if occasion.is_open() {
+                let plan = self.records.sharing.plan_share(context, records, parties, *until).await?;
+                if context.is_open() {
                     let ids = records.iter().map(|shared| shared.record).collect();
-                    let messages = self.messages_among(occasion.author(), ids).await?;
-                    self.delistings.ensure_refused_requests_wait(occasion.author(), &messages).await?;
+                    let messages = self.messages_among(context.author(), ids).await?;
+                    self.delistings.ensure_refused_requests_wait(context.author(), &messages).await?;
                 }
                 Ok(plan)
             }
             RecordAction::Grant { grant, id, version, grant_version, salts } => {
                 let record = GrantRecord { id: *id, version: *grant_version, salts: *salts };
-                self.onward.plan(occasion, grant, *version, record).await
+                self.onward.plan(context, grant, *version, record).await
             }
-            RecordAction::Reply(planned) => self.inquiries.plan_reply(occasion, planned).await,
+            RecordAction::Reply(planned) => self.inquiries.plan_reply(context, planned).await,
             RecordAction::Dossier(selection) => {
-                self.dossiers.exhibit_rows(occasion.author(), selection).await.map(|_| RecordPlan::Nothing)
+                self.dossiers.exhibit_rows(context.author(), selection).await.map(|_| RecordPlan::Nothing)
             }
             RecordAction::Custody { record, event, parties, version, salts } => {
-                self.records.sharing.plan_handover(occasion, (*record, *version), event, parties, *salts).await
+                self.records.sharing.plan_handover(context, (*record, *version), event, parties, *salts).await
             }
-            RecordAction::Correction(correction) => self.records.sharing.plan_correction(occasion, correction).await,
+            RecordAction::Correction(correction) => self.records.sharing.plan_correction(context, correction).await,
         }
     }
 
@@ -140,16 +140,16 @@ impl Approvals {
         approver: &SpiffeId,
         people: Vec<EnvelopeSignature>,
     ) -> Result<Outcome, AppError> {
-        let occasion = PlanContext::Decision(&view.approval);
-        let author = occasion.author();
+        let context = PlanContext::Decision(&view.approval);
+        let author = context.author();
         match &view.action {
             Action::Command(action) => {
-                let plan = self.ballots.planner.plan(occasion, action).await?;
+                let plan = self.ballots.planner.plan(context, action).await?;
                 self.ballots.submitter.commit(&view.approval.id, action, plan, people).await
             }
             Action::Record(action) => {
-                let plan = self.plan_on_records(occasion, action).await?;
-                self.records.sharing.commit(occasion, plan).await.map_err(AppError::unsettled_unless_refused)?;
+                let plan = self.plan_on_records(context, action).await?;
+                self.records.sharing.commit(context, plan).await.map_err(AppError::unsettled_unless_refused)?;
                 // The text is a version of the record now, so the approval needs no copy of it.
                 if let RecordAction::Correction(_) = action {
                     self.store_action_as_shown(view).await?;
@@ -157,7 +157,7 @@ impl Approvals {
                 self.outcome_on_records(author, action).await.map_err(AppError::unsettled)
             }
             Action::Recall(action) => {
-                self.recalls.plan(occasion, action).await?;
+                self.recalls.plan(context, action).await?;
                 let committed = self.recalls.commit(action, author, approver).await;
                 let outcome = committed.map_err(AppError::unsettled_unless_refused)?;
                 // From now on the approval shows what was taken back, which may be less than was requested.
@@ -167,15 +167,15 @@ impl Approvals {
                 Ok(outcome)
             }
             Action::Policy(action) => {
-                self.policies.plan(occasion, action).await?;
+                self.policies.plan(context, action).await?;
                 self.records.notes.cap_hidden_evidence(approver, action).await?;
-                self.policies.commit(occasion, action, approver).await.map_err(AppError::unsettled_unless_refused)
+                self.policies.commit(context, action, approver).await.map_err(AppError::unsettled_unless_refused)
             }
             Action::Pins(action) => {
                 self.pins.commit(action, author, approver).await.map_err(AppError::unsettled_unless_refused)
             }
             Action::Log(LogAction::DeclareLoss { lost, reason }) => {
-                let declared = match self.rollback_check.plan_loss(occasion, lost, reason).await? {
+                let declared = match self.rollback_check.plan_loss(context, lost, reason).await? {
                     LossPlan::Declare { lost } => {
                         self.pins.note_restored().await?;
                         self.policies.unconfirm_all();

@@ -77,14 +77,14 @@ impl Inquiries {
     }
 
     /// A reply is stored, and shared together with its records.
-    pub(crate) async fn plan_reply(&self, occasion: PlanContext<'_>, planned: &PlannedReply) -> PlanResult<RecordPlan> {
+    pub(crate) async fn plan_reply(&self, context: PlanContext<'_>, planned: &PlannedReply) -> PlanResult<RecordPlan> {
         let &PlannedReply { id, version, salts, .. } = planned;
-        if occasion.is_open() && self.store.records().get(id).await.map_err(InternalError::Store)?.is_some() {
+        if context.is_open() && self.store.records().get(id).await.map_err(InternalError::Store)?.is_some() {
             return Ok(RecordPlan::Nothing);
         }
         let all: Vec<_> = planned.all_records().map(|shared| (shared.record, shared.version)).collect();
         let rows = self.record_sharing.rows_that_may_leave(&all).await?;
-        self.ensure_reply_is_owed(occasion.author(), &planned.reply).await?;
+        self.ensure_reply_is_owed(context.author(), &planned.reply).await?;
         let at = comity_system::now();
         let share = NewShare {
             records: planned.records.iter().map(|it| (it.record, it.version)).chain([(id, version)]).collect(),
@@ -92,10 +92,10 @@ impl Inquiries {
             terms: StoredShare::PLAIN,
             at,
         };
-        self.record_sharing.ensure_no_later_decision(occasion, &share).await?;
-        self.ensure_records_reach_asker(occasion, planned, rows).await?;
+        self.record_sharing.ensure_no_later_decision(context, &share).await?;
+        self.ensure_records_reach_asker(context, planned, rows).await?;
         let document = Document::InquiryReply(planned.reply.clone());
-        let new = NewRecord { id, version, document, author: occasion.author().clone(), at, salts, request_id: None };
+        let new = NewRecord { id, version, document, author: context.author().clone(), at, salts, request_id: None };
         Ok(RecordPlan::Release { new: vec![new], shares: vec![share] })
     }
 
@@ -116,14 +116,14 @@ impl Inquiries {
     /// ones exist.
     async fn ensure_records_reach_asker(
         &self,
-        occasion: PlanContext<'_>,
+        context: PlanContext<'_>,
         planned: &PlannedReply,
         rows: Vec<StoredRecord>,
     ) -> Result<(), AppError> {
         let asker = planned.reply.about.originator();
-        let reader = occasion.reader();
+        let reader = context.reader();
         let new: Vec<RecordId> = planned.records.iter().map(|shared| shared.record).collect();
-        if let Some(hidden) = rows.iter().find(|row| !self.record_visibility.may_see_own(occasion.author(), row)) {
+        if let Some(hidden) = rows.iter().find(|row| !self.record_visibility.may_see_own(context.author(), row)) {
             return Err(AppError::NotFound(hidden.id.kind().as_str()));
         }
         let (given, before): (Vec<_>, Vec<_>) = rows.into_iter().partition(|row| new.contains(&row.id));

@@ -16,13 +16,13 @@ impl OnwardReleases {
     /// `released` is the version of the record that the grant is about.
     pub(crate) async fn plan(
         &self,
-        occasion: PlanContext<'_>,
+        context: PlanContext<'_>,
         grant: &Grant,
         released: VersionId,
         GrantRecord { id, version, salts }: GrantRecord,
     ) -> PlanResult<RecordPlan> {
         let is_stored = self.store.records().get(id).await.map_err(InternalError::Store)?.is_some();
-        if is_stored && occasion.is_open() {
+        if is_stored && context.is_open() {
             return Ok(RecordPlan::Nothing);
         }
         let row = self.record_sharing.stored_row(grant.about).await?;
@@ -33,13 +33,13 @@ impl OnwardReleases {
             // INVARIANT: a refusal, too, has the marking of one version, and a later one may be more secret.
             GrantDecision::Refused => (row.version != released).then(|| ActionObstacle::of_other_version(row.id)),
         };
-        let of_request = answered_otherwise(occasion, grant, &answers).filter(|_| !is_stored);
+        let of_request = answered_otherwise(context, grant, &answers).filter(|_| !is_stored);
         ActionObstacle::ensure_none(of_record.into_iter().chain(of_request))?;
 
         let at = comity_system::now();
         let mut shares = Vec::new();
         match grant.decision {
-            GrantDecision::Granted => shares.push(self.plan_release(occasion, grant, id, &row).await?),
+            GrantDecision::Granted => shares.push(self.plan_release(context, grant, id, &row).await?),
             GrantDecision::Refused => self.check_refusal(grant, &row, &answers).await?,
         }
         shares.extend(grant.request.map(|request| NewShare {
@@ -49,13 +49,13 @@ impl OnwardReleases {
             at,
         }));
         let document = Document::Grant(grant.clone());
-        let new = NewRecord { id, version, document, author: occasion.author().clone(), at, salts, request_id: None };
+        let new = NewRecord { id, version, document, author: context.author().clone(), at, salts, request_id: None };
         Ok(RecordPlan::Release { new: vec![new], shares })
     }
 
     async fn plan_release(
         &self,
-        occasion: PlanContext<'_>,
+        context: PlanContext<'_>,
         grant: &Grant,
         id: RecordId,
         row: &StoredRecord,
@@ -67,7 +67,7 @@ impl OnwardReleases {
             terms: StoredShare { until: grant.until, onward },
             at: comity_system::now(),
         };
-        self.record_sharing.ensure_no_later_decision(occasion, &share).await?;
+        self.record_sharing.ensure_no_later_decision(context, &share).await?;
         if grant.request.is_some_and(|request| request.originator() == grant.to) {
             ensure_is_holder(row, grant.to)?;
         }
@@ -121,11 +121,11 @@ impl OnwardReleases {
 
 /// The obstacle of an answer, if colleagues have given the opposite one since it was requested. `answers` begins with
 /// the newest.
-fn answered_otherwise(occasion: PlanContext<'_>, grant: &Grant, answers: &[StoredRecord]) -> Option<ActionObstacle> {
+fn answered_otherwise(context: PlanContext<'_>, grant: &Grant, answers: &[StoredRecord]) -> Option<ActionObstacle> {
     let request = grant.request?;
     let newest = answers.first()?;
     let is_opposite = matches!(&newest.document, Document::Grant(other) if other.decision != grant.decision);
-    (is_opposite && newest.created >= occasion.approval()?.created).then(|| ActionObstacle::of_other_version(request))
+    (is_opposite && newest.created >= context.approval()?.created).then(|| ActionObstacle::of_other_version(request))
 }
 
 /// INVARIANT: a consent gives nobody access. A grant would, also beyond the marking.

@@ -136,7 +136,7 @@ impl Recalls {
     }
 
     /// A person is told only of the uses that they may know, and the decision is made with all.
-    pub(super) async fn plan_erasure(&self, occasion: PlanContext<'_>, erasure: &Erasure) -> PlanResult<()> {
+    pub(super) async fn plan_erasure(&self, context: PlanContext<'_>, erasure: &Erasure) -> PlanResult<()> {
         let row = self.store.records().get(erasure.record).await.map_err(InternalError::Store)?;
         // It is erased already.
         let Some(row) = row else { return Ok(()) };
@@ -144,9 +144,9 @@ impl Recalls {
             return Err(ActionObstacle::of_other_version(row.id));
         }
         let obstacles = |whom| self.obstacles(&row, &erasure.overruled, whom);
-        match occasion {
+        match context {
             PlanContext::Request(author) => Ok(ensure_none(&obstacles(UsesFor::Requester(author)).await?)?),
-            PlanContext::Page { .. } if !occasion.is_open() => Ok(()),
+            PlanContext::Page { .. } if !context.is_open() => Ok(()),
             PlanContext::Page { approval, reader } => {
                 let found = obstacles(UsesFor::Approver(reader)).await?;
                 let Err(error) = ensure_none(&found) else { return Ok(()) };

@@ -168,10 +168,10 @@ impl Recalls {
     }
 
     /// Checks that a party holds the record, unless its recall is made already.
-    pub(super) async fn ensure_is_lost(&self, occasion: PlanContext<'_>, record: RecordId) -> Result<(), AppError> {
+    pub(super) async fn ensure_is_lost(&self, context: PlanContext<'_>, record: RecordId) -> Result<(), AppError> {
         let parties = self.store.lost_records().parties(record).await.map_err(InternalError::Store)?;
         let is_recalled = self.store.recalls().get(record).await.map_err(InternalError::Store)?.is_some();
-        if parties.is_empty() && !(is_recalled && occasion.is_open()) {
+        if parties.is_empty() && !(is_recalled && context.is_open()) {
             return Err(AppError::NotFound(record.kind().as_str()));
         }
         Ok(())

@@ -65,12 +65,8 @@ impl Recalls {
 
     /// Refuses the request if any record has an obstacle. After the request, an obstacle stops only the erasure of its
     /// own record.
-    pub(super) async fn plan_erasures(
-        &self,
-        occasion: PlanContext<'_>,
-        erasures: &BulkErasure,
-    ) -> Result<(), AppError> {
-        let PlanContext::Request(author) = occasion else { return Ok(()) };
+    pub(super) async fn plan_erasures(&self, context: PlanContext<'_>, erasures: &BulkErasure) -> Result<(), AppError> {
+        let PlanContext::Request(author) = context else { return Ok(()) };
         let chosen = BTreeSet::from_iter(erasures.records.keys().copied());
         let mut problems = Vec::new();
         for record in &chosen {

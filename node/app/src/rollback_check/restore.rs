@@ -115,11 +115,11 @@ impl RollbackCheck {
     /// A declaration ends all other approvals that wait, so one that is newer than an open approval is its own.
     pub(crate) async fn plan_loss(
         &self,
-        occasion: PlanContext<'_>,
+        context: PlanContext<'_>,
         lost: &[LostRange],
         reason: &str,
     ) -> Result<LossPlan, AppError> {
-        if let Some(approval) = occasion.approval().filter(|_| occasion.is_open())
+        if let Some(approval) = context.approval().filter(|_| context.is_open())
             && let Some(Declaration { leaf, at, loss }) = self.declarations().await?.pop()
             && at >= approval.created
             && loss.declared_by == approval.author

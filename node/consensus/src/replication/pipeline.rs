@@ -49,7 +49,7 @@ struct Answer {
     last: Option<LogId>,
     bytes: usize,
     /// The unanswered bytes when it was sent, with its own.
-    underway: usize,
+    in_flight: usize,
     /// Whether an earlier message was still unanswered when it was sent.
     follows: bool,
     said: Result<AppendResponse, RpcError>,
@@ -84,7 +84,7 @@ where
     F: Follower,
     S: Stream<Item = AppendRequest> + Send + Unpin + 'static,
 {
-    let underway = Pipeline {
+    let in_flight = Pipeline {
         follower,
         window,
         option,
@@ -95,11 +95,11 @@ where
         next_at: Instant::now(),
         quickest: None,
     };
-    futures::stream::unfold(Some(underway), |underway| async move {
-        let mut underway = underway?;
-        let answered = underway.next().await?;
+    futures::stream::unfold(Some(in_flight), |in_flight| async move {
+        let mut in_flight = in_flight?;
+        let answered = in_flight.next().await?;
         let goes_on = matches!(answered, Ok(Ok(_)));
-        Some((answered, goes_on.then_some(underway)))
+        Some((answered, goes_on.then_some(in_flight)))
     })
 }
 
@@ -142,26 +142,26 @@ where
         let (asked, prev) = (SentEntries::from(&message), message.prev_log_id);
         let last = message.entries.last().map(|entry| entry.log_id).or(prev);
         let bytes: usize = message.entries.iter().map(|entry| bytes_of(&entry.payload)).sum();
-        let underway = self.bytes + bytes;
+        let in_flight = self.bytes + bytes;
         let follows = !self.calls.is_empty();
         let (follower, option) = (self.follower.clone(), self.option.clone());
         self.calls.push_back(Box::pin(async move {
             let begun = Instant::now();
             let said = follower.append(message, option, follows).await;
-            Answer { asked, prev, last, bytes, underway, follows, said, took: begun.elapsed() }
+            Answer { asked, prev, last, bytes, in_flight, follows, said, took: begun.elapsed() }
         }));
-        self.bytes = underway;
+        self.bytes = in_flight;
         self.next_at = Instant::now() + APART;
     }
 
     /// Converts an answer for openraft. `None` if openraft gets nothing.
     fn judge(&mut self, answer: Answer) -> Option<AppendAnswer> {
-        let Answer { asked, prev, last, bytes, underway, follows, said, took } = answer;
+        let Answer { asked, prev, last, bytes, in_flight, follows, said, took } = answer;
         self.bytes = self.bytes.saturating_sub(bytes);
         self.quickest = Some(self.quickest.map_or(took, |quickest| quickest.min(took)));
         let answer = match said {
             Ok(answer) => {
-                self.window.answered(underway, took);
+                self.window.answered(in_flight, took);
                 answer
             }
             Err(error) => return Some(Err(error)),

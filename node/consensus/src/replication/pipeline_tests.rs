@@ -17,7 +17,7 @@ struct FakeFollower {
 #[derive(Default)]
 struct Messages {
     count: usize,
-    underway: usize,
+    in_flight: usize,
     most_underway: usize,
 }
 
@@ -35,14 +35,14 @@ impl Follower for FakeFollower {
     async fn append(&self, _: AppendRequest, _: RPCOption, follows: bool) -> Result<AppendResponse, RpcError> {
         let at = {
             let mut messages = self.messages.lock().unwrap();
-            assert_eq!(follows, messages.underway > 0);
+            assert_eq!(follows, messages.in_flight > 0);
             messages.count += 1;
-            messages.underway += 1;
-            messages.most_underway = messages.most_underway.max(messages.underway);
+            messages.in_flight += 1;
+            messages.most_underway = messages.most_underway.max(messages.in_flight);
             messages.count
         };
         tokio::time::sleep(self.round_trip).await;
-        self.messages.lock().unwrap().underway -= 1;
+        self.messages.lock().unwrap().in_flight -= 1;
         let answer = if self.misses == Some(at) { AppendResponse::Conflict } else { AppendResponse::Success };
         Ok(answer)
     }

@@ -42,12 +42,12 @@ pub(crate) struct Proposer {
     raft: Raft,
     applied: AppliedList,
     permits: Arc<Mutex<BTreeMap<MemberId, Arc<Semaphore>>>>,
-    underway: Proposals<RaftWriteResult>,
+    in_flight: Proposals<RaftWriteResult>,
 }
 
 impl Proposer {
     pub(crate) fn new(raft: Raft, applied: AppliedList) -> Self {
-        Self { raft, applied, permits: Arc::default(), underway: Proposals::new() }
+        Self { raft, applied, permits: Arc::default(), in_flight: Proposals::new() }
     }
 
     /// Checks and proposes the commands that a member's node has sent, and returns a result for each.
@@ -65,7 +65,7 @@ impl Proposer {
         let on_line: Duration = open.iter().map(|command| command.time_to_carry()).sum();
         let timeout = PROPOSE_TIMEOUT + on_line;
         let deadline = Instant::now() + timeout;
-        let joined = self.underway.join(open.iter().map(|command| command.leaf_hash()), on_line * CROSSINGS, |new| {
+        let joined = self.in_flight.join(open.iter().map(|command| command.leaf_hash()), on_line * CROSSINGS, |new| {
             write(self.raft.clone(), new.iter().filter_map(|at| open.get(*at).copied().cloned()).collect(), permits)
         });
         let mut joined = joined.into_iter();

@@ -50,9 +50,9 @@ impl SendWindow {
     }
 
     /// Notes the answer to a message. `underway` bytes were unanswered when it was sent, with its own.
-    pub fn answered(&mut self, underway: usize, took: Duration) {
-        let in_queue_time = underway as u128 * QUEUE_TIME.as_micros() / took.as_micros().max(1);
-        let proven = usize::try_from(in_queue_time).unwrap_or(usize::MAX).min(underway.saturating_mul(GROWTH_MAX));
+    pub fn answered(&mut self, in_flight: usize, took: Duration) {
+        let in_queue_time = in_flight as u128 * QUEUE_TIME.as_micros() / took.as_micros().max(1);
+        let proven = usize::try_from(in_queue_time).unwrap_or(usize::MAX).min(in_flight.saturating_mul(GROWTH_MAX));
         let proven = proven.clamp(WINDOW_MIN_BYTES, WINDOW_MAX_BYTES);
         // A quick answer to few bytes does not show that more would have been slow.
         if proven >= self.bytes() || took > QUEUE_TIME {

@@ -14,17 +14,17 @@ use crate::server::request_context::RequestContext;
 
 /// `items` are all items, with their texts.
 pub(crate) async fn check(
-    visit: &RequestContext,
+    context: &RequestContext,
     approval: &Approval,
     items: Vec<BatchItem>,
     struck: BTreeSet<usize>,
 ) -> Result<BatchToSign, Problem> {
-    let (node, approval) = (Arc::clone(&visit.node), Box::new(approval.clone()));
+    let (node, approval) = (Arc::clone(&context.node), Box::new(approval.clone()));
     let checked = spawn_blocking(move || BatchToSign::check(&node, &approval, &items, &struck).map_err(Problem::from));
     checked.await.map_err(|_| Problem::NotMade)?
 }
 
-pub(crate) async fn sign(visit: &RequestContext, to_sign: BatchToSign) -> Result<Vec<ItemSignature>, Problem> {
-    let key = signatures::key(visit)?;
+pub(crate) async fn sign(context: &RequestContext, to_sign: BatchToSign) -> Result<Vec<ItemSignature>, Problem> {
+    let key = signatures::key(context)?;
     spawn_blocking(move || to_sign.sign(&key)).await.map_err(|_| Problem::NotMade)
 }

@@ -23,41 +23,41 @@ texts! { struct Words {
 /// The result of a request that waits for another person. If the author must sign too, this signs the command, after `is_asked` has
 /// confirmed that it is the requested one.
 pub(crate) async fn deferred(
-    visit: &RequestContext,
+    context: &RequestContext,
     to: String,
     approval: Approval,
     is_asked: impl Fn(&Command) -> bool + Send,
 ) -> Result<Done, Problem> {
-    let words = Words::of(visit.language);
-    let what = visit.approval(&approval).await;
-    if approval.needs_signature() && visit.node().signing_key().is_none() {
-        let sentence = if visit.is_served_by_node() { words.on_node } else { words.no_key };
+    let words = Words::of(context.language);
+    let what = context.approval(&approval).await;
+    if approval.needs_signature() && context.node().signing_key().is_none() {
+        let sentence = if context.is_served_by_node() { words.on_node } else { words.no_key };
         return Ok(Done::new(to, fill(sentence, &[&what, approval.id.as_str()])).marked(&approval.banner));
     }
-    let Some(waiting) = approval.to_sign(visit.node())? else {
-        let sentences = [vec![fill(words.waits, &[&what])], of_approval_in_full(visit.language, &approval)];
+    let Some(waiting) = approval.to_sign(context.node())? else {
+        let sentences = [vec![fill(words.waits, &[&what])], of_approval_in_full(context.language, &approval)];
         let message = sentences.concat().join(" ");
         let done = Done::new(to, message).marked(&approval.banner);
         return Ok(Done { marking: done.marking.and(&marking(&approval.cautions)), ..done });
     };
     if !is_asked(&waiting.command) {
-        return Err(Problem::NotProved(fill(words.other, &[&visit.language.signed(&waiting)])));
+        return Err(Problem::NotProved(fill(words.other, &[&context.language.signed(&waiting)])));
     }
-    Approval::sign(visit.node(), &approval.id, &sign(visit, &waiting)?).await?;
+    Approval::sign(context.node(), &approval.id, &sign(context, &waiting)?).await?;
     Ok(Done::new(to, fill(words.signed, &[&what])).marked(&approval.banner))
 }
 
 /// Signs a pending request. Its text must be known.
-pub(crate) fn sign(visit: &RequestContext, waiting: &ToSign) -> Result<EnvelopeSignature, Problem> {
+pub(crate) fn sign(context: &RequestContext, waiting: &ToSign) -> Result<EnvelopeSignature, Problem> {
     waiting.ensure_text()?;
-    Ok(signing::sign(&waiting.command, &key(visit)?))
+    Ok(signing::sign(&waiting.command, &key(context)?))
 }
 
 /// The signing key of this person.
-pub(crate) fn key(visit: &RequestContext) -> Result<SigningKeyFile, Problem> {
-    if visit.is_served_by_node() {
+pub(crate) fn key(context: &RequestContext) -> Result<SigningKeyFile, Problem> {
+    if context.is_served_by_node() {
         return Err(Problem::SignElsewhere);
     }
-    let path = visit.node().signing_key().ok_or_else(|| Problem::Key(String::new()))?;
+    let path = context.node().signing_key().ok_or_else(|| Problem::Key(String::new()))?;
     signing::load(path).map_err(|error| Problem::Key(error.to_string()))
 }

@@ -180,27 +180,27 @@ impl Frame {
     }
 
     /// From now on its pages, also those of errors, call the person by the display name.
-    pub(crate) fn name_person(&mut self, visit: &RequestContext) {
+    pub(crate) fn name_person(&mut self, context: &RequestContext) {
         if let Some(person) = &mut self.person {
-            person.name = visit.display_name(&person.name);
+            person.name = context.display_name(&person.name);
         }
     }
 
     /// The whole page, with the error if its form could not be carried out.
-    pub(crate) async fn page(&self, shown: PageContent, visit: &RequestContext) -> Response {
-        let status = visit.problem.as_ref().map_or(StatusCode::OK, Problem::status);
-        let wrong = visit.problem.as_ref().map(|problem| self.wrong(problem, visit));
-        self.shared.branding.remember(visit.node());
+    pub(crate) async fn page(&self, shown: PageContent, context: &RequestContext) -> Response {
+        let status = context.problem.as_ref().map_or(StatusCode::OK, Problem::status);
+        let wrong = context.problem.as_ref().map(|problem| self.wrong(problem, context));
+        self.shared.branding.remember(context.node());
         let mut page = self.empty(&shown);
         // INVARIANT: the title names only listed people, because browsers keep titles in their history and send it to their vendors.
-        if let Some(id) = visit.ids.values().next()
+        if let Some(id) = context.ids.values().next()
             && !PUBLIC_TITLES.iter().any(|public| self.path.starts_with(public))
         {
             let id: String = id.chars().take(TAB_ID_CHARS).collect();
 
             page.tab = self.tab(&self.section().map_or_else(|| id.clone(), |(name, _)| format!("{name} – {id}")));
         }
-        self.render(status, Page { wrong, misses_damaged: visit.node().misses_damaged(), ..page })
+        self.render(status, Page { wrong, misses_damaged: context.node().misses_damaged(), ..page })
     }
 
     /// A page that is not in the table of pages.
@@ -244,8 +244,8 @@ impl Frame {
         self.render(problem.status(), Page { wrong, kept, switch_at, ..self.empty(&shown) })
     }
 
-    fn wrong(&self, problem: &Problem, visit: &RequestContext) -> Wrong {
-        let labels = visit.labels.lock().unwrap_or_else(PoisonError::into_inner);
+    fn wrong(&self, problem: &Problem, context: &RequestContext) -> Wrong {
+        let labels = context.labels.lock().unwrap_or_else(PoisonError::into_inner);
         let mut fields = problem.fields(self.language);
         // The title of a proposal is the name of its subject. The field of the name has the error already.
         if fields.iter().any(|(field, _)| *field == "primary_name") {

@@ -17,18 +17,18 @@ const SAVE: (&str, &str) = ("save", "csv");
 
 impl Table {
     /// The file, if it was requested. `name` is its name without `.csv`. The table must have all rows.
-    pub(crate) fn saved(&self, visit: &RequestContext, name: &str) -> Option<PageContent> {
-        let is_wanted = visit.query_value(SAVE.0) == SAVE.1;
+    pub(crate) fn saved(&self, context: &RequestContext, name: &str) -> Option<PageContent> {
+        let is_wanted = context.query_value(SAVE.0) == SAVE.1;
         is_wanted.then(|| {
-            let bytes = self.to_csv(visit.language).into_bytes();
+            let bytes = self.to_csv(context.language).into_bytes();
             PageContent::file(File { name: format!("{name}.csv"), media_type: "text/csv; charset=utf-8", bytes })
         })
     }
 
     /// The link to the file, for pages that answer with [`Table::saved`].
-    pub(crate) fn save(&self, visit: &RequestContext) -> Cell {
-        let asked = visit.query.iter().filter(|(name, _)| *name != NextPage::TOKEN);
-        Cell::link(self.words.save, address(&visit.path, asked.chain([SAVE])))
+    pub(crate) fn save(&self, context: &RequestContext) -> Cell {
+        let asked = context.query.iter().filter(|(name, _)| *name != NextPage::TOKEN);
+        Cell::link(self.words.save, address(&context.path, asked.chain([SAVE])))
     }
 
     /// Notes are written into a column of their own.

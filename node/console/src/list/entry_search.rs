@@ -21,14 +21,14 @@ const NAMES_MAX: usize = 5;
 
 /// The entries with a name, or the entry with a number.
 pub(crate) async fn page(
-    visit: &RequestContext,
+    context: &RequestContext,
     name: &str,
     all: bool,
     size: usize,
     token: &str,
 ) -> Result<(Vec<Entry>, String), Problem> {
     if let Some(id) = entry_number(name) {
-        match Entry::get(visit.node(), &id).await {
+        match Entry::get(context.node(), &id).await {
             Ok(entry) => return Ok((vec![entry], String::new())),
             // The number of a document can have the same form.
             Err(error) if error.reason() == Some(Reason::NotFound) => {}
@@ -36,13 +36,13 @@ pub(crate) async fn page(
         }
     }
     let filter = EntryFilter { all, name: name.to_owned(), status: None };
-    Ok(Entry::page(visit.node(), &filter, size, token).await?)
+    Ok(Entry::page(context.node(), &filter, size, token).await?)
 }
 
 /// Entries that may be about a subject, with their texts: `first`, those that have the name that was `typed`, and
 /// those with the subject's numbers or names.
 pub(crate) async fn like(
-    visit: &RequestContext,
+    context: &RequestContext,
     subject: &Subject,
     typed: &str,
     first: Option<&EntryId>,
@@ -53,7 +53,7 @@ pub(crate) async fn like(
     let names = Some(typed).filter(|name| !name.is_empty()).into_iter().chain(numbers).chain(names);
     let find = |name: &str| {
         let filter = EntryFilter { name: name.to_owned(), ..EntryFilter::default() };
-        async move { Entry::list(visit.node(), &filter, LIKE_MAX).await }
+        async move { Entry::list(context.node(), &filter, LIKE_MAX).await }
     };
     let mut found: Vec<EntryId> = first.into_iter().cloned().collect();
     for (entries, _) in try_join_all(names.map(find)).await? {
@@ -63,17 +63,17 @@ pub(crate) async fn like(
             }
         }
     }
-    Ok(try_join_all(found.iter().map(|id| Entry::get(visit.node(), id))).await?)
+    Ok(try_join_all(found.iter().map(|id| Entry::get(context.node(), id))).await?)
 }
 
 /// The first entries that a link to this name or number may mean. A merged entry stands for its survivor, and an
 /// annulled one is left out. A recipient's node has no list, and finds none.
-pub(crate) async fn ends(visit: &RequestContext, name: &str) -> Result<Vec<End>, Problem> {
-    if name.is_empty() || !visit.node().row().voting {
+pub(crate) async fn ends(context: &RequestContext, name: &str) -> Result<Vec<End>, Problem> {
+    if name.is_empty() || !context.node().row().voting {
         return Ok(Vec::new());
     }
-    let (found, _) = page(visit, name, true, CHOICES_MAX, "").await?;
-    let ends = Entry::ends(visit.node(), found.into_iter().map(|entry| entry.id).collect()).await?;
+    let (found, _) = page(context, name, true, CHOICES_MAX, "").await?;
+    let ends = Entry::ends(context.node(), found.into_iter().map(|entry| entry.id).collect()).await?;
     let ends = BTreeSet::from_iter(ends.into_values().filter(|end| end.status != EndStatus::Annulled));
     Ok(Vec::from_iter(ends))
 }

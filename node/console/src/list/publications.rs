@@ -11,8 +11,8 @@ use crate::server::request_context::RequestContext;
 const LEAVES_MAX: usize = 1_000;
 
 /// The publications about an entry, the oldest first.
-pub(crate) async fn publications(visit: &RequestContext, entry: &EntryId) -> Result<Vec<Publication>, Problem> {
-    let leaves = PublicLeaf::list(visit.node(), Some(entry), LEAVES_MAX).await?;
+pub(crate) async fn publications(context: &RequestContext, entry: &EntryId) -> Result<Vec<Publication>, Problem> {
+    let leaves = PublicLeaf::list(context.node(), Some(entry), LEAVES_MAX).await?;
     let parsed = leaves.into_iter().map(PublicLeaf::parse).collect::<Result<_, _>>();
-    parsed.map_err(|error| Problem::NotProved(unverified::invalid_publication(visit.language, &error)))
+    parsed.map_err(|error| Problem::NotProved(unverified::invalid_publication(context.language, &error)))
 }

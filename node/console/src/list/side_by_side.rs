@@ -56,18 +56,18 @@ pub(crate) struct Row {
 
 impl SideBySide {
     /// Reads and compares two records, each of an official list or of the agreed one.
-    pub(crate) async fn read(visit: &RequestContext, [a, b]: [&SourceRecord; 2]) -> Result<Self, Problem> {
-        let (first, more_of_first) = Box::pin(read(visit, a)).await?;
-        let (second, more_of_second) = Box::pin(read(visit, b)).await?;
-        let mut compared = Self::new(visit.language, &[first, second]);
+    pub(crate) async fn read(context: &RequestContext, [a, b]: [&SourceRecord; 2]) -> Result<Self, Problem> {
+        let (first, more_of_first) = Box::pin(read(context, a)).await?;
+        let (second, more_of_second) = Box::pin(read(context, b)).await?;
+        let mut compared = Self::new(context.language, &[first, second]);
         compared.rows.extend(rows_of([more_of_first, more_of_second]));
         Ok(compared)
     }
 
     /// The entry that goes and the one that stays. `None` for any other motion, and if a text is missing.
-    pub(crate) async fn of_merger(visit: &RequestContext, motion: Option<&Motion>) -> Result<Option<Self>, Problem> {
+    pub(crate) async fn of_merger(context: &RequestContext, motion: Option<&Motion>) -> Result<Option<Self>, Problem> {
         let Some(Motion::Merge { entry, into }) = motion else { return Ok(None) };
-        let mut compared = match Self::read(visit, [entry, into].map(SourceRecord::of_entry).each_ref()).await {
+        let mut compared = match Self::read(context, [entry, into].map(SourceRecord::of_entry).each_ref()).await {
             Err(Problem::Missing) => return Ok(None),
             compared => compared?,
         };
@@ -114,14 +114,14 @@ impl SideBySide {
 }
 
 /// A record, and what only an entry has: its involvement, attacks and proceedings.
-async fn read(visit: &RequestContext, record: &SourceRecord) -> Result<(Designation, Vec<Fact>), Problem> {
+async fn read(context: &RequestContext, record: &SourceRecord) -> Result<(Designation, Vec<Fact>), Problem> {
     let Some(entry) = record.entry() else {
-        let imported = ImportedRecord::get(visit.node(), record).await?.unchecked().map_err(|_| Problem::NotMade)?;
+        let imported = ImportedRecord::get(context.node(), record).await?.unchecked().map_err(|_| Problem::NotMade)?;
         return Ok((imported, Vec::new()));
     };
-    let mut text = Entry::get(visit.node(), &entry).await?.text().map_err(|_| Problem::Missing)?.into_part();
+    let mut text = Entry::get(context.node(), &entry).await?.text().map_err(|_| Problem::Missing)?.into_part();
     text.translations.clear();
-    let more = Case::new(visit.language, &text).reasons;
+    let more = Case::new(context.language, &text).reasons;
     Ok((Designation { reasons: vec![text.statement_of_case], ..Designation::new(record.clone(), text.subject) }, more))
 }
 

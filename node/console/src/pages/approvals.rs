@@ -44,22 +44,22 @@ pub(super) const PAGES: &[Page] = &[
         path: "/approvals",
         call: Rpc::named("ApprovalService/ListApprovals"),
         in_navigation: Some(|language| Words::of(language).title),
-        show: |visit| Box::pin(list(visit)),
+        show: |context| Box::pin(list(context)),
         send: None,
     },
     Page {
         path: "/approvals/{id}",
         call: Rpc::named("ApprovalService/GetApproval"),
         in_navigation: None,
-        show: |visit| Box::pin(show::show(visit)),
-        send: Some(|visit| Box::pin(decide::decide(visit))),
+        show: |context| Box::pin(show::show(context)),
+        send: Some(|context| Box::pin(decide::decide(context))),
     },
     Page {
         path: "/approvals/{id}/items",
         call: Rpc::named("SetService/ListApprovalItems"),
         in_navigation: None,
-        show: |visit| Box::pin(items::show(visit)),
-        send: Some(|visit| Box::pin(items::strike(visit))),
+        show: |context| Box::pin(items::show(context)),
+        send: Some(|context| Box::pin(items::strike(context))),
     },
 ];
 
@@ -77,22 +77,22 @@ struct List {
     older_text: &'static str,
 }
 
-async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
+async fn list(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
     let filter = ApprovalFilter { decided: true, about: None };
-    let (approvals, token) = Approval::page(visit.node(), &filter, PAGE_SIZE, visit.query_value(OLDER)).await?;
+    let (approvals, token) = Approval::page(context.node(), &filter, PAGE_SIZE, context.query_value(OLDER)).await?;
     let marking = HighestMarking::of_approvals(&approvals);
-    let titles = visit.approval_sentences(&approvals).await;
+    let titles = context.approval_sentences(&approvals).await;
     let rows = approvals.iter().zip(titles).map(|(approval, title)| {
         vec![
             Cell::link(title, format!("/approvals/{}", approval.id)),
             state(language, approval),
-            visit.colleague(&approval.author.to_string()).into(),
+            context.colleague(&approval.author.to_string()).into(),
             language.time(approval.create_time).into(),
         ]
     });
     let columns = [words.what, words.state, words.asked_by, words.asked];
-    let listing = visit.listing(Table::new(language, words.newest, &columns, rows.collect()));
+    let listing = context.listing(Table::new(language, words.newest, &columns, rows.collect()));
     let older = if token.is_empty() { token } else { address("/approvals", [(OLDER, token.as_str())]) };
     PageContent::new(words.title, marking, &List { listing, older, older_text: words.older })
 }

@@ -37,32 +37,32 @@ pub(super) struct PendingRequests(Vec<Approval>);
 impl PendingRequests {
     /// The ministry's pending approvals, and an operator's own unsuccessful ones. Those that were requested again are left out,
     /// except sets.
-    pub(super) async fn of_person(visit: &RequestContext) -> Result<Self, Problem> {
-        let (mut ended, pending) = match visit.person.role {
-            Role::Operator => futures::try_join!(Self::ended(visit), Self::pending(visit, None))?,
-            Role::Policy => return Self::pending(visit, None).await,
+    pub(super) async fn of_person(context: &RequestContext) -> Result<Self, Problem> {
+        let (mut ended, pending) = match context.person.role {
+            Role::Operator => futures::try_join!(Self::ended(context), Self::pending(context, None))?,
+            Role::Policy => return Self::pending(context, None).await,
             _ => return Ok(Self::default()),
         };
         ended.0.extend(pending.0);
         Ok(ended)
     }
 
-    pub(super) async fn pending(visit: &RequestContext, about: Option<String>) -> Result<Self, Problem> {
+    pub(super) async fn pending(context: &RequestContext, about: Option<String>) -> Result<Self, Problem> {
         let (mut approvals, _) =
-            Approval::list(visit.node(), &ApprovalFilter { decided: false, about }, PENDING_MAX).await?;
+            Approval::list(context.node(), &ApprovalFilter { decided: false, about }, PENDING_MAX).await?;
         approvals.retain(|approval| approval.state == ApprovalState::Pending);
         Ok(Self(approvals))
     }
 
-    async fn ended(visit: &RequestContext) -> Result<Self, Problem> {
+    async fn ended(context: &RequestContext) -> Result<Self, Problem> {
         let filter = ApprovalFilter { decided: true, about: None };
-        let mut asked = Self(Approval::list(visit.node(), &filter, NEWEST_MAX).await?.0);
+        let mut asked = Self(Approval::list(context.node(), &filter, NEWEST_MAX).await?.0);
         let (now, mut seen) = (Timestamp::now(), HashSet::new());
         asked.0.retain(|approval| {
             let is_newest = seen.insert((approval.kind, approval.resource.clone())) || approval.set.is_some();
             is_newest
                 && (is_unsuccessful(approval.state) || is_incomplete_set(approval))
-                && approval.is_by(visit.node().caller())
+                && approval.is_by(context.node().caller())
                 && !approval.is_withdrawn()
                 && approval.decide_time.or(approval.expire_time).is_some_and(|at| now.duration_since(at) < ENDED_SHOWN)
         });
@@ -83,14 +83,14 @@ impl PendingRequests {
         HighestMarking::of_approvals(&self.0)
     }
 
-    async fn links(&self, visit: &RequestContext) -> Vec<Cell> {
-        let text = visit.approval_sentences(&self.0).await;
+    async fn links(&self, context: &RequestContext) -> Vec<Cell> {
+        let text = context.approval_sentences(&self.0).await;
         self.0.iter().zip(text).map(|(it, text)| Cell::link(text, format!("/approvals/{}", it.id))).collect()
     }
 
-    pub(super) async fn table(&self, visit: &RequestContext) -> Table {
-        let (language, words) = (visit.language, Words::of(visit.language));
-        let links = self.links(visit).await;
+    pub(super) async fn table(&self, context: &RequestContext) -> Table {
+        let (language, words) = (context.language, Words::of(context.language));
+        let links = self.links(context).await;
         let rows = self.0.iter().zip(links).map(|(approval, link)| {
             let note = match approval.state {
                 ApprovalState::Refused | ApprovalState::Failed | ApprovalState::Done => {
@@ -99,7 +99,7 @@ impl PendingRequests {
                 ApprovalState::Pending => cause_of_lapse(language, approval).to_owned(),
                 ApprovalState::Running | ApprovalState::Expired | ApprovalState::Unknown => String::new(),
             };
-            vec![link.note(visit.colleague(&approval.author.to_string())), state(language, approval).note(note)]
+            vec![link.note(context.colleague(&approval.author.to_string())), state(language, approval).note(note)]
         });
         Table::new(language, words.title, &[words.what, words.state], rows.collect())
     }
@@ -126,12 +126,12 @@ const fn is_unsuccessful(state: ApprovalState) -> bool {
 }
 
 impl PageContent {
-    async fn with_links_to(mut self, visit: &RequestContext, asked: PendingRequests) -> Self {
-        for (approval, link) in asked.0.iter().zip(asked.links(visit).await) {
+    async fn with_links_to(mut self, context: &RequestContext, asked: PendingRequests) -> Self {
+        for (approval, link) in asked.0.iter().zip(asked.links(context).await) {
             match approval.has_lapsed() {
-                true => self.lapsed.push(link.note(cause_of_lapse(visit.language, approval))),
+                true => self.lapsed.push(link.note(cause_of_lapse(context.language, approval))),
                 // An earlier attempt may have taken effect.
-                false => self.undecided.push(link.note(outcome::of(visit.language, approval).unwrap_or_default())),
+                false => self.undecided.push(link.note(outcome::of(context.language, approval).unwrap_or_default())),
             }
         }
         Self { marking: self.marking.and(&asked.marking()), ..self }
@@ -140,11 +140,11 @@ impl PageContent {
     /// Adds links to the pending approvals about a record, ballot, entry or policy.
     pub(super) async fn with_undecided(
         self,
-        visit: &RequestContext,
+        context: &RequestContext,
         about: impl Display + Send,
     ) -> Result<Self, Problem> {
         let about = about.to_string();
-        let may_see = match visit.person.role {
+        let may_see = match context.person.role {
             Role::Operator | Role::Approver => true,
             role => {
                 role == Role::Policy && (about.starts_with("policy/") || ["people", "pins"].contains(&about.as_str()))
@@ -153,21 +153,21 @@ impl PageContent {
         if !may_see {
             return Ok(self);
         }
-        let asked = PendingRequests::pending(visit, Some(about)).await?;
-        Ok(self.with_links_to(visit, asked).await)
+        let asked = PendingRequests::pending(context, Some(about)).await?;
+        Ok(self.with_links_to(context, asked).await)
     }
 
     /// Adds links to the pending approvals of policies for any of these partners.
     pub(super) async fn with_undecided_policies(
         self,
-        visit: &RequestContext,
+        context: &RequestContext,
         parties: &[MemberId],
     ) -> Result<Self, Problem> {
-        if !matches!(visit.person.role, Role::Policy | Role::Approver) {
+        if !matches!(context.person.role, Role::Policy | Role::Approver) {
             return Ok(self);
         }
-        let mut asked = PendingRequests::pending(visit, None).await?;
+        let mut asked = PendingRequests::pending(context, None).await?;
         asked.0.retain(|approval| policy_parties(approval).iter().any(|party| parties.contains(party)));
-        Ok(self.with_links_to(visit, asked).await)
+        Ok(self.with_links_to(context, asked).await)
     }
 }

@@ -35,71 +35,71 @@ pub(super) const PAGES: &[Page] = &[
         path: "/audit",
         call: Rpc::named("AuditService/GetAccessCheckpoint"),
         in_navigation: Some(|language| Words::of(language).title),
-        show: |visit| Box::pin(list(visit)),
+        show: |context| Box::pin(list(context)),
         send: None,
     },
     Page {
         path: "/audit/check",
         call: Rpc::named("AuditService/ReadAccessLeaves"),
         in_navigation: None,
-        show: |visit| Box::pin(check::show(visit)),
+        show: |context| Box::pin(check::show(context)),
         send: None,
     },
     Page {
         path: "/audit/report",
         call: Rpc::named("AuditService/SignOffReview"),
         in_navigation: None,
-        show: |visit| Box::pin(report::show(visit)),
-        send: Some(|visit| Box::pin(report::send(visit))),
+        show: |context| Box::pin(report::show(context)),
+        send: Some(|context| Box::pin(report::send(context))),
     },
     Page {
         path: "/audit/report/period",
         call: Rpc::named("AuditService/SignOffReview"),
         in_navigation: None,
-        show: |visit| Box::pin(answer::show(visit, Kind::Report)),
-        send: Some(|visit| Box::pin(question::send(visit, Kind::Report))),
+        show: |context| Box::pin(answer::show(context, Kind::Report)),
+        send: Some(|context| Box::pin(question::send(context, Kind::Report))),
     },
     Page {
         path: figure::PATH,
         call: Rpc::named(READ),
         in_navigation: None,
-        show: |visit| Box::pin(answer::show(visit, Kind::Figure)),
+        show: |context| Box::pin(answer::show(context, Kind::Figure)),
         send: None,
     },
     Page {
         path: "/audit/records",
         call: Rpc::named(READ),
         in_navigation: None,
-        show: |visit| Box::pin(records::show(visit)),
-        send: Some(|visit| Box::pin(question::send(visit, Kind::Records))),
+        show: |context| Box::pin(records::show(context)),
+        send: Some(|context| Box::pin(question::send(context, Kind::Records))),
     },
     Page {
         path: "/audit/record",
         call: Rpc::named(READ),
         in_navigation: None,
-        show: |visit| Box::pin(answer::show(visit, Kind::Record)),
-        send: Some(|visit| Box::pin(question::send(visit, Kind::Record))),
+        show: |context| Box::pin(answer::show(context, Kind::Record)),
+        send: Some(|context| Box::pin(question::send(context, Kind::Record))),
     },
     Page {
         path: "/audit/person",
         call: Rpc::named(READ),
         in_navigation: None,
-        show: |visit| Box::pin(answer::show(visit, Kind::Person)),
-        send: Some(|visit| Box::pin(question::send(visit, Kind::Person))),
+        show: |context| Box::pin(answer::show(context, Kind::Person)),
+        send: Some(|context| Box::pin(question::send(context, Kind::Person))),
     },
     Page {
         path: "/audit/partner",
         call: Rpc::named(READ),
         in_navigation: None,
-        show: |visit| Box::pin(answer::show(visit, Kind::Partner)),
-        send: Some(|visit| Box::pin(question::send(visit, Kind::Partner))),
+        show: |context| Box::pin(answer::show(context, Kind::Partner)),
+        send: Some(|context| Box::pin(question::send(context, Kind::Partner))),
     },
     Page {
         path: "/audit/refused",
         call: Rpc::named(READ),
         in_navigation: None,
-        show: |visit| Box::pin(answer::show(visit, Kind::Refused)),
-        send: Some(|visit| Box::pin(question::send(visit, Kind::Refused))),
+        show: |context| Box::pin(answer::show(context, Kind::Refused)),
+        send: Some(|context| Box::pin(question::send(context, Kind::Refused))),
     },
 ];
 
@@ -127,10 +127,10 @@ struct List {
     proof: Vec<Fact>,
 }
 
-async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let words = Words::of(visit.language);
-    let proof = proof::of_log(visit).await?;
-    let questions = Kind::OFFERED.map(|kind| question_link(visit.language, kind));
+async fn list(context: &RequestContext) -> Result<PageContent, Problem> {
+    let words = Words::of(context.language);
+    let proof = proof::of_log(context).await?;
+    let questions = Kind::OFFERED.map(|kind| question_link(context.language, kind));
     PageContent::new(words.title, HighestMarking::default(), &List { words, questions: questions.into(), proof })
 }
 

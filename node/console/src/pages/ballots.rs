@@ -32,35 +32,35 @@ pub(super) const PAGES: &[Page] = &[
         path: "/ballots",
         call: Rpc::named("BallotService/ListBallots"),
         in_navigation: Some(|language| Words::of(language).title),
-        show: |visit| Box::pin(list(visit)),
+        show: |context| Box::pin(list(context)),
         send: None,
     },
     Page {
         path: "/ballots/{id}",
         call: Rpc::named("BallotService/GetBallot"),
         in_navigation: None,
-        show: |visit| Box::pin(show::show(visit)),
-        send: Some(|visit| Box::pin(answer::send(visit))),
+        show: |context| Box::pin(show::show(context)),
+        send: Some(|context| Box::pin(answer::send(context))),
     },
     Page {
         path: "/ballots/agenda",
         call: Rpc::named("BallotService/ListBallots"),
         in_navigation: None,
-        show: |visit| Box::pin(brief::agenda(visit)),
+        show: |context| Box::pin(brief::agenda(context)),
         send: None,
     },
     Page {
         path: "/ballots/{id}/brief",
         call: Rpc::named("BallotService/GetBallot"),
         in_navigation: None,
-        show: |visit| Box::pin(brief::brief(visit)),
+        show: |context| Box::pin(brief::brief(context)),
         send: None,
     },
     Page {
         path: "/ballots/{id}/together",
         call: Rpc::named("BallotService/GetBallot"),
         in_navigation: None,
-        show: |visit| Box::pin(together::show(visit)),
+        show: |context| Box::pin(together::show(context)),
         send: None,
     },
 ];
@@ -78,36 +78,37 @@ struct List {
     more: &'static str,
 }
 
-async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let name = visit.searched();
-    let is_all = visit.query_value("all") == "yes";
+async fn list(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let name = context.searched();
+    let is_all = context.query_value("all") == "yes";
     let (mut ballots, more) = if is_all {
-        Ballot::list(visit.node(), &BallotFilter { name: name.to_owned(), ..BallotFilter::default() }, ALL_MAX).await?
+        Ballot::list(context.node(), &BallotFilter { name: name.to_owned(), ..BallotFilter::default() }, ALL_MAX)
+            .await?
     } else {
-        open_ballots(visit, name).await?
+        open_ballots(context, name).await?
     };
-    let marking = names::from_proposals(visit, &mut ballots).await?;
+    let marking = names::from_proposals(context, &mut ballots).await?;
     let unanswered =
-        ballots.iter().filter(|ballot| together::can_answer_in_set(visit, ballot, BallotClass::Listings)).count();
+        ballots.iter().filter(|ballot| together::can_answer_in_set(context, ballot, BallotClass::Listings)).count();
     let many = (unanswered > 1).then(|| Cell::button(words.answer_many, "/sets/votes"));
     // A search or a filter shows each ballot that it finds.
     let rows = if is_all
-        || [name, visit.query_value("filter"), visit.query_value("tag")].iter().any(|asked| !asked.is_empty())
+        || [name, context.query_value("filter"), context.query_value("tag")].iter().any(|asked| !asked.is_empty())
     {
-        ballots.iter().map(|ballot| row::of(visit, ballot)).collect()
+        ballots.iter().map(|ballot| row::of(context, ballot)).collect()
     } else {
-        groups(ballots).iter().filter_map(|group| together::row_of(visit, group)).collect()
+        groups(ballots).iter().filter_map(|group| together::row_of(context, group)).collect()
     };
     let (caption, others) = if is_all {
         (words.all, Cell::button(words.show_open, "/ballots"))
     } else {
         (words.open, Cell::button(words.show_all, "/ballots?all=yes"))
     };
-    let search = visit.search(words.search, words.search_hint).kept(if is_all { &[("all", "yes")] } else { &[] });
+    let search = context.search(words.search, words.search_hint).kept(if is_all { &[("all", "yes")] } else { &[] });
     let page = List {
         search: (more || !name.is_empty()).then_some(search),
-        ballots: visit.listing(Table::new(language, caption, &row::columns(language), rows)),
+        ballots: context.listing(Table::new(language, caption, &row::columns(language), rows)),
         buttons: many.into_iter().chain([others, Cell::button(words.agenda, "/ballots/agenda")]).collect(),
         more: if more { words.more } else { "" },
     };

@@ -42,50 +42,50 @@ pub(super) const PAGES: &[Page] = &[
         path: "/sets",
         call: Rpc::named("SetService/TableProposals"),
         in_navigation: Some(|language| Words::of(language).title),
-        show: |visit| Box::pin(async { index(visit) }),
+        show: |context| Box::pin(async { index(context) }),
         send: None,
     },
     Page {
         path: table::PATH,
         call: Rpc::named("SetService/TableProposals"),
         in_navigation: None,
-        show: |visit| Box::pin(show(visit, Kind::Table)),
-        send: Some(|visit| Box::pin(send(visit, Kind::Table))),
+        show: |context| Box::pin(show(context, Kind::Table)),
+        send: Some(|context| Box::pin(send(context, Kind::Table))),
     },
     Page {
         path: votes::PATH,
         call: Rpc::named("SetService/CastVotes"),
         in_navigation: None,
-        show: |visit| Box::pin(show(visit, Kind::Votes)),
-        send: Some(|visit| Box::pin(send(visit, Kind::Votes))),
+        show: |context| Box::pin(show(context, Kind::Votes)),
+        send: Some(|context| Box::pin(send(context, Kind::Votes))),
     },
     Page {
         path: measures::PATH,
         call: Rpc::named("SetService/AttachMeasures"),
         in_navigation: None,
-        show: |visit| Box::pin(show(visit, Kind::Measures)),
-        send: Some(|visit| Box::pin(send(visit, Kind::Measures))),
+        show: |context| Box::pin(show(context, Kind::Measures)),
+        send: Some(|context| Box::pin(send(context, Kind::Measures))),
     },
     Page {
         path: entries::REVIEWS_PATH,
         call: Rpc::named("SetService/ReviewEntries"),
         in_navigation: None,
-        show: |visit| Box::pin(show(visit, Kind::Entries(Purpose::Review))),
-        send: Some(|visit| Box::pin(send(visit, Kind::Entries(Purpose::Review)))),
+        show: |context| Box::pin(show(context, Kind::Entries(Purpose::Review))),
+        send: Some(|context| Box::pin(send(context, Kind::Entries(Purpose::Review)))),
     },
     Page {
         path: entries::DELISTINGS_PATH,
         call: Rpc::named("SetService/TableDelistings"),
         in_navigation: None,
-        show: |visit| Box::pin(show(visit, Kind::Entries(Purpose::Delist))),
-        send: Some(|visit| Box::pin(send(visit, Kind::Entries(Purpose::Delist)))),
+        show: |context| Box::pin(show(context, Kind::Entries(Purpose::Delist))),
+        send: Some(|context| Box::pin(send(context, Kind::Entries(Purpose::Delist)))),
     },
     Page {
         path: votes::DELISTINGS_PATH,
         call: Rpc::named("SetService/CastVotes"),
         in_navigation: None,
-        show: |visit| Box::pin(show(visit, Kind::Votes)),
-        send: Some(|visit| Box::pin(send(visit, Kind::Votes))),
+        show: |context| Box::pin(show(context, Kind::Votes)),
+        send: Some(|context| Box::pin(send(context, Kind::Votes))),
     },
 ];
 
@@ -104,9 +104,9 @@ struct Index {
     kinds: Vec<Cell>,
 }
 
-fn index(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let page = if visit.node().row().voting {
+fn index(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let page = if context.node().row().voting {
         let kinds = vec![
             Cell::link(table::title(language), table::PATH).note(words.table),
             Cell::link(votes::title(language, BallotClass::Listings), votes::PATH).note(words.votes),
@@ -123,48 +123,48 @@ fn index(visit: &RequestContext) -> Result<PageContent, Problem> {
     PageContent::new(words.title, HighestMarking::default(), &page)
 }
 
-async fn show(visit: &RequestContext, kind: Kind) -> Result<PageContent, Problem> {
-    if visit.person.role != Role::Operator {
+async fn show(context: &RequestContext, kind: Kind) -> Result<PageContent, Problem> {
+    if context.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
-    if !visit.node().row().voting {
-        return index(visit);
+    if !context.node().row().voting {
+        return index(context);
     }
-    let selection = Selection::of(visit);
+    let selection = Selection::of(context);
     if selection.is_confirmed {
-        return check(visit, kind, &selection).await;
+        return check(context, kind, &selection).await;
     }
     match kind {
-        Kind::Table => Box::pin(table::choose(visit)).await,
-        Kind::Votes => Box::pin(votes::choose(visit)).await,
-        Kind::Measures => Box::pin(measures::choose(visit)).await,
-        Kind::Entries(purpose) => Box::pin(entries::choose(visit, purpose)).await,
+        Kind::Table => Box::pin(table::choose(context)).await,
+        Kind::Votes => Box::pin(votes::choose(context)).await,
+        Kind::Measures => Box::pin(measures::choose(context)).await,
+        Kind::Entries(purpose) => Box::pin(entries::choose(context, purpose)).await,
     }
 }
 
-async fn check(visit: &RequestContext, kind: Kind, selection: &Selection<'_>) -> Result<PageContent, Problem> {
+async fn check(context: &RequestContext, kind: Kind, selection: &Selection<'_>) -> Result<PageContent, Problem> {
     match kind {
-        Kind::Table => Box::pin(table::check(visit, selection)).await,
-        Kind::Votes => Box::pin(votes::check(visit, selection)).await,
-        Kind::Measures => Box::pin(measures::check(visit, selection)).await,
-        Kind::Entries(purpose) => Box::pin(entries::check(visit, purpose, selection)).await,
+        Kind::Table => Box::pin(table::check(context, selection)).await,
+        Kind::Votes => Box::pin(votes::check(context, selection)).await,
+        Kind::Measures => Box::pin(measures::check(context, selection)).await,
+        Kind::Entries(purpose) => Box::pin(entries::check(context, purpose, selection)).await,
     }
 }
 
-async fn send(visit: &RequestContext, kind: Kind) -> Result<Done, Problem> {
-    if visit.person.role != Role::Operator {
+async fn send(context: &RequestContext, kind: Kind) -> Result<Done, Problem> {
+    if context.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
-    let selection = Selection::of(visit);
-    selection.ensure_fits(visit.language)?;
+    let selection = Selection::of(context);
+    selection.ensure_fits(context.language)?;
     if !selection.is_confirmed {
-        return check(visit, kind, &selection).await.map(Done::show);
+        return check(context, kind, &selection).await.map(Done::show);
     }
     match kind {
-        Kind::Table => Box::pin(table::request(visit, &selection)).await,
-        Kind::Votes => Box::pin(votes::request(visit, &selection)).await,
-        Kind::Measures => Box::pin(measures::request(visit, &selection)).await,
-        Kind::Entries(Purpose::Review) => Box::pin(entries::review(visit, &selection)).await,
-        Kind::Entries(Purpose::Delist) => Box::pin(entries::delist(visit, &selection)).await,
+        Kind::Table => Box::pin(table::request(context, &selection)).await,
+        Kind::Votes => Box::pin(votes::request(context, &selection)).await,
+        Kind::Measures => Box::pin(measures::request(context, &selection)).await,
+        Kind::Entries(Purpose::Review) => Box::pin(entries::review(context, &selection)).await,
+        Kind::Entries(Purpose::Delist) => Box::pin(entries::delist(context, &selection)).await,
     }
 }

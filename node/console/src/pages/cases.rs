@@ -39,21 +39,21 @@ pub(super) const PAGES: &[Page] = &[
         path: "/cases/{id}",
         call: Rpc::named("ListService/GetEntry"),
         in_navigation: None,
-        show: |visit| Box::pin(of_any(visit)),
+        show: |context| Box::pin(of_any(context)),
         send: None,
     },
     Page {
         path: "/proposals/{id}",
         call: Rpc::named("RecordService/GetRecord"),
         in_navigation: None,
-        show: |visit| Box::pin(of_proposal(visit)),
+        show: |context| Box::pin(of_proposal(context)),
         send: None,
     },
     Page {
         path: "/list/{id}",
         call: Rpc::named("ListService/GetEntry"),
         in_navigation: None,
-        show: |visit| Box::pin(of_entry(visit)),
+        show: |context| Box::pin(of_entry(context)),
         send: None,
     },
 ];
@@ -124,31 +124,31 @@ struct Tables {
     tables: Vec<Table>,
 }
 
-async fn of_any(visit: &RequestContext) -> Result<PageContent, Problem> {
-    Box::pin(show(visit, Box::pin(CaseFile::read(visit, visit.parsed_id("id")?)).await?)).await
+async fn of_any(context: &RequestContext) -> Result<PageContent, Problem> {
+    Box::pin(show(context, Box::pin(CaseFile::read(context, context.parsed_id("id")?)).await?)).await
 }
 
-async fn of_proposal(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let id @ CaseId::Proposal(_) = visit.parsed_id("id")? else { return Err(Problem::Missing) };
-    let file = Box::pin(CaseFile::read(visit, id)).await?;
+async fn of_proposal(context: &RequestContext) -> Result<PageContent, Problem> {
+    let id @ CaseId::Proposal(_) = context.parsed_id("id")? else { return Err(Problem::Missing) };
+    let file = Box::pin(CaseFile::read(context, id)).await?;
     if file.opened.is_none() && file.discussed.is_none() {
         return Err(Problem::Missing);
     }
-    Box::pin(show(visit, file)).await
+    Box::pin(show(context, file)).await
 }
 
-async fn of_entry(visit: &RequestContext) -> Result<PageContent, Problem> {
-    Box::pin(show(visit, Box::pin(CaseFile::read(visit, CaseId::Entry(visit.parsed_id("id")?))).await?)).await
+async fn of_entry(context: &RequestContext) -> Result<PageContent, Problem> {
+    Box::pin(show(context, Box::pin(CaseFile::read(context, CaseId::Entry(context.parsed_id("id")?))).await?)).await
 }
 
-async fn show(visit: &RequestContext, file: Box<CaseFile>) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let proposal = file.opened.as_ref().map(|(record, status)| Box::pin(of_opened(visit, &file, record, status)));
+async fn show(context: &RequestContext, file: Box<CaseFile>) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let proposal = file.opened.as_ref().map(|(record, status)| Box::pin(of_opened(context, &file, record, status)));
     let entry =
-        file.entry.as_ref().map(|entry| Box::pin(list::show::section(visit, entry, file.open_ballot().is_some())));
-    let ballot = file.open_ballot().map(|ballot| Box::pin(of_ballot(visit, &file, ballot)));
+        file.entry.as_ref().map(|entry| Box::pin(list::show::section(context, entry, file.open_ballot().is_some())));
+    let ballot = file.open_ballot().map(|ballot| Box::pin(of_ballot(context, &file, ballot)));
     let filter = file.task_filter();
-    let found = Box::pin(Tasks::list(visit.node(), &filter, TASKS_MAX, ""));
+    let found = Box::pin(Tasks::list(context.node(), &filter, TASKS_MAX, ""));
     let (proposal, entry, ballot, found) =
         join!(OptionFuture::from(proposal), OptionFuture::from(entry), OptionFuture::from(ballot), found);
     let found = found.map_err(Problem::from);
@@ -158,10 +158,10 @@ async fn show(visit: &RequestContext, file: Box<CaseFile>) -> Result<PageContent
     let mut entry = entry.transpose()?;
     let ballot = ballot.transpose()?;
     if let (Some(section), Some(above), Some(listed)) = (&mut proposal, &mut entry, &file.entry) {
-        put_below_entry(visit, &file, section)?;
+        put_below_entry(context, &file, section)?;
         if file.amended().is_some() {
             let entry_text = std::mem::take(&mut above.page.content);
-            section.page.content.push_str(&comparison::folded_entry(visit, listed, entry_text)?);
+            section.page.content.push_str(&comparison::folded_entry(context, listed, entry_text)?);
         }
         // The reader has opened the proposal. The entry has its own page, with its own actions.
         if !above.actions.1.is_empty() {
@@ -195,16 +195,16 @@ async fn show(visit: &RequestContext, file: Box<CaseFile>) -> Result<PageContent
         page.title = if ballot.subject.is_empty() { kind_of(language, ballot) } else { &ballot.subject }.to_owned();
     }
     if let Some(id) = file.discussed {
-        let conversation = Box::pin(proposals::conversation::without_proposal(visit, id)).await?;
+        let conversation = Box::pin(proposals::conversation::without_proposal(context, id)).await?;
         page.content.push_str(&conversation.content);
         page.marking = page.marking.and(&conversation.marking);
         if page.title.is_empty() {
             page.title = conversation.title;
         }
     }
-    let (today, shares) = try_join!(Box::pin(Today::read(visit, &file)), Box::pin(timeline::shares(visit, &file)))?;
+    let (today, shares) = try_join!(Box::pin(Today::read(context, &file)), Box::pin(timeline::shares(context, &file)))?;
     page.marking = page.marking.and(&HighestMarking::of_approvals(&shares));
-    let open = Box::pin(OpenItems::of(visit, &file, found.as_ref())).await?;
+    let open = Box::pin(OpenItems::of(context, &file, found.as_ref())).await?;
     for (_, links) in &mut actions {
         links.retain(|link| open.button().is_none_or(|main| main.to != link.to));
     }
@@ -213,17 +213,17 @@ async fn show(visit: &RequestContext, file: Box<CaseFile>) -> Result<PageContent
         gist,
         today,
         actions: Actions::new(language, actions),
-        stages: (file.discussed.is_none() || !file.ballots.is_empty()).then(|| stages::of(visit, &file)),
+        stages: (file.discussed.is_none() || !file.ballots.is_empty()).then(|| stages::of(context, &file)),
         open,
-        events: timeline::of(visit, &file, &shares),
-        ballots: tables::ballots(visit, &file),
+        events: timeline::of(context, &file, &shares),
+        ballots: tables::ballots(context, &file),
         is_not_held,
         is_not_public: file.entry.is_none() && file.open_ballot().is_some_and(|ballot| ballot.kind == BallotKind::List),
     };
     page.content.insert_str(0, &summary.render()?);
-    page.content.push_str(&Tables { tables: tables::of(visit, &file) }.render()?);
+    page.content.push_str(&Tables { tables: tables::of(context, &file) }.render()?);
     if !file.reviews.is_empty() {
-        page.content.push_str(&review_reasons::ReviewReasonsPart::new(visit, &file.reviews, true).render()?);
+        page.content.push_str(&review_reasons::ReviewReasonsPart::new(context, &file.reviews, true).render()?);
     }
     page.marking = page.marking.and(&marking);
     let number = file.entry.as_ref().map(|entry| entry.id.to_string());
@@ -232,25 +232,25 @@ async fn show(visit: &RequestContext, file: Box<CaseFile>) -> Result<PageContent
 }
 
 async fn of_opened(
-    visit: &RequestContext,
+    context: &RequestContext,
     file: &CaseFile,
     record: &Record,
     status: &ProposalStatus,
 ) -> Result<CasePart, Problem> {
     let setting = Setting {
         entry: file.entry.as_ref(),
-        change: comparison::of_amendment(visit, file, record),
-        guess: Box::pin(comparison::guess(visit, file, record, status)).await?,
+        change: comparison::of_amendment(context, file, record),
+        guess: Box::pin(comparison::guess(context, file, record, status)).await?,
     };
-    Box::pin(proposals::show::section(visit, record, status, setting)).await
+    Box::pin(proposals::show::section(context, record, status, setting)).await
 }
 
 /// Makes a proposal a dated document. The heading, the status and the text of the page are those of its entry.
-fn put_below_entry(visit: &RequestContext, file: &CaseFile, section: &mut CasePart) -> Result<(), Problem> {
-    let words = Words::of(visit.language);
+fn put_below_entry(context: &RequestContext, file: &CaseFile, section: &mut CasePart) -> Result<(), Problem> {
+    let words = Words::of(context.language);
     let written = file.opened.as_ref().and_then(|(record, _)| record.write_time());
     let heading = ProposalHeading {
-        heading: fill(words.proposal, &[&visit.language.time(written)]),
+        heading: fill(words.proposal, &[&context.language.time(written)]),
         title: std::mem::take(&mut section.page.title),
         status: section.page.heading.status.take(),
         replaced: if file.is_opened_text_replaced() { words.replaced } else { "" },
@@ -260,18 +260,18 @@ fn put_below_entry(visit: &RequestContext, file: &CaseFile, section: &mut CasePa
 }
 
 /// The text of an open ballot, if the reader has neither the proposal nor an entry.
-async fn of_ballot(visit: &RequestContext, file: &CaseFile, ballot: &Ballot) -> Result<CasePart, Problem> {
+async fn of_ballot(context: &RequestContext, file: &CaseFile, ballot: &Ballot) -> Result<CasePart, Problem> {
     let mut page = PageContent::default();
     let has_text = file.entry.is_some()
         || file
             .opened
             .as_ref()
-            .is_some_and(|(record, _)| record.originator == visit.person.member || record.read_body().is_some());
+            .is_some_and(|(record, _)| record.originator == context.person.member || record.read_body().is_some());
     if !has_text
-        && let TabledText::Subject(part) = Ballot::get(visit.node(), ballot.id).await?.tabled(visit.node())?.text()
+        && let TabledText::Subject(part) = Ballot::get(context.node(), ballot.id).await?.tabled(context.node())?.text()
     {
-        let mut tabled = TabledCase { case: Case::new(visit.language, part).anchored() };
-        name_links(visit, vec![&mut tabled.case]).await?;
+        let mut tabled = TabledCase { case: Case::new(context.language, part).anchored() };
+        name_links(context, vec![&mut tabled.case]).await?;
         page.content = tabled.render()?;
         return Ok(CasePart::new(page, Some(&tabled.case)));
     }

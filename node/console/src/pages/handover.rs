@@ -51,8 +51,8 @@ pub(super) const PAGES: &[Page] = &[Page {
     path: "/evidence/{id}/handover",
     call: Rpc::named("RecordService/AddCustodyEvent"),
     in_navigation: None,
-    show: |visit| Box::pin(show(visit)),
-    send: Some(|visit| Box::pin(send(visit))),
+    show: |context| Box::pin(show(context)),
+    send: Some(|context| Box::pin(send(context))),
 }];
 
 #[derive(Template)]
@@ -64,9 +64,9 @@ struct Custody {
     form: Option<CompleteForm>,
 }
 
-async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let (record, evidence) = own_evidence(visit).await?;
+async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let (record, evidence) = own_evidence(context).await?;
     let rows = evidence.custody.iter().map(|event| {
         vec![
             Cell::from(language.time(Some(event.at.to_jiff()))),
@@ -84,45 +84,45 @@ async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     );
     let holder = evidence.custody.last().map(|event| &event.to).or(evidence.holder.as_ref());
     let mut items: Vec<Item> = vec![
-        visit.field("from", words.from).value(holder.cloned().unwrap_or_default()).into(),
-        visit.field("to", words.to).into(),
-        visit.field("at", words.day).hint(words.day_hint).into(),
-        visit
+        context.field("from", words.from).value(holder.cloned().unwrap_or_default()).into(),
+        context.field("to", words.to).into(),
+        context.field("at", words.day).hint(words.day_hint).into(),
+        context
             .field("time", words.time)
             .hint(fill(words.time_hint, &[&language.time(Some(jiff::Timestamp::now()))]))
             .into(),
-        visit.field("seal", words.seal).into(),
-        visit.field("note", words.note).into(),
+        context.field("seal", words.seal).into(),
+        context.field("note", words.note).into(),
     ];
     if evidence.sha256.is_some() {
-        items.push(visit.choices("hash_checked", words.check, vec![Choice::new("yes", words.checked)]).many().into());
+        items.push(context.choices("hash_checked", words.check, vec![Choice::new("yes", words.checked)]).many().into());
     }
-    let form = CompleteForm::new(visit.form(), items, Confirm::new(language, words.sentence, words.send));
+    let form = CompleteForm::new(context.form(), items, Confirm::new(language, words.sentence, words.send));
     let page = Custody { words, table, form: (!record.is_withdrawn_or_recalled()).then_some(form) };
     let content = PageContent::new(words.title, HighestMarking::of([record.banner.as_str()]), &page)?;
     let content = content.breadcrumbs(vec![(evidence.title, format!("/evidence/{}", record.id))]);
-    content.with_undecided(visit, &record.id).await
+    content.with_undecided(context, &record.id).await
 }
 
-async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    let words = Words::of(visit.language);
-    let (record, evidence) = own_evidence(visit).await?;
-    let mut reader = FormReader::new(visit.language, visit.typed.clone());
+async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    let words = Words::of(context.language);
+    let (record, evidence) = own_evidence(context).await?;
+    let mut reader = FormReader::new(context.language, context.typed.clone());
     let (from, to) = (reader.required("from", words.no_from), reader.required("to", words.no_to));
     let at = instant(&mut reader, evidence.custody.last().map(|event| event.at));
     reader.check()?;
     let (seal, note, hash_checked) =
-        (reader.optional("seal"), reader.optional("note"), visit.typed("hash_checked") == "yes");
+        (reader.optional("seal"), reader.optional("note"), context.typed("hash_checked") == "yes");
     let event = CustodyEvent { from, to, at: at.ok_or(Problem::NotMade)?, seal, hash_checked, note };
-    let added = Record::add_custody_event(visit.node(), record.id, &event).await;
+    let added = Record::add_custody_event(context.node(), record.id, &event).await;
     // A withdrawal and a recall have reasons of their own.
     if added.as_ref().is_err_and(|error| error.reason() == Some(Reason::RecordState)) {
         return Err(Problem::field("shares", words.frozen));
     }
     match added? {
-        RecordChange::Done(_) => Ok(Done::new(&visit.path, words.done)),
+        RecordChange::Done(_) => Ok(Done::new(&context.path, words.done)),
         RecordChange::Pending(approval) => {
-            Box::pin(signatures::deferred(visit, visit.path.clone(), *approval, |_| false)).await
+            Box::pin(signatures::deferred(context, context.path.clone(), *approval, |_| false)).await
         }
     }
 }

@@ -15,7 +15,7 @@ pub(super) const PAGES: &[Page] = &[Page {
     path: "/help",
     call: Rpc::named("NodeService/GetNodeStatus"),
     in_navigation: None,
-    show: |visit| Box::pin(std::future::ready(show(visit))),
+    show: |context| Box::pin(std::future::ready(show(context))),
     send: None,
 }];
 
@@ -82,8 +82,8 @@ struct Help {
     markings: [Fact; 5],
 }
 
-fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
+fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
     let tier = |tier: Tier| Cell { tier: Some(tier), ..Cell::from(language.term("tier", tier.as_str())) };
     let page = Help {
         words,

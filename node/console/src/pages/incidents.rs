@@ -34,29 +34,29 @@ pub(super) const PAGES: &[Page] = &[
         path: "/incidents",
         call: Rpc::named("RecordService/ListRecords"),
         in_navigation: Some(Incident::list_title),
-        show: |visit| Box::pin(list(visit)),
+        show: |context| Box::pin(list(context)),
         send: None,
     },
     Page {
         path: "/incidents/new",
         call: Rpc::named("RecordService/CreateRecord"),
         in_navigation: None,
-        show: |visit| Box::pin(async { edit::show_new(visit) }),
-        send: Some(|visit| Box::pin(edit::create(visit))),
+        show: |context| Box::pin(async { edit::show_new(context) }),
+        send: Some(|context| Box::pin(edit::create(context))),
     },
     Page {
         path: "/incidents/{id}",
         call: Rpc::named("RecordService/GetRecord"),
         in_navigation: None,
-        show: |visit| Box::pin(show::show(visit)),
-        send: Some(|visit| Box::pin(show::send(visit))),
+        show: |context| Box::pin(show::show(context)),
+        send: Some(|context| Box::pin(show::send(context))),
     },
     Page {
         path: "/incidents/{id}/edit",
         call: Rpc::named("RecordService/UpdateRecord"),
         in_navigation: None,
-        show: |visit| Box::pin(edit::show(visit)),
-        send: Some(|visit| Box::pin(edit::replace(visit))),
+        show: |context| Box::pin(edit::show(context)),
+        send: Some(|context| Box::pin(edit::replace(context))),
     },
 ];
 
@@ -71,10 +71,10 @@ struct List {
     listing: Listing,
 }
 
-async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
+async fn list(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
     let (records, has_more) =
-        Record::list(visit.node(), &RecordFilter::of_kind(RecordKind::Incident), LISTED_MAX).await?;
+        Record::list(context.node(), &RecordFilter::of_kind(RecordKind::Incident), LISTED_MAX).await?;
     let rows = records.iter().map(|record| {
         vec![
             Cell::link(show::title(language, record), format!("/incidents/{}", record.id)).note(&record.banner),
@@ -91,9 +91,9 @@ async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
     );
     let page = List {
         words,
-        can_report: visit.person.role == Role::Operator,
+        can_report: context.person.role == Role::Operator,
         more: if has_more { fill(words.newest, &[&LISTED_MAX.to_string()]) } else { String::new() },
-        listing: visit.listing(table),
+        listing: context.listing(table),
     };
     PageContent::new(
         Incident::list_title(language),

@@ -21,16 +21,16 @@ pub(super) const FIELD: &str = "until";
 pub(super) const PRESENT_END: &str = "present_end";
 
 /// The field, filled with the last day before `end`.
-pub(super) fn field(visit: &RequestContext, end: Option<Timestamp>) -> Field {
-    let words = Words::of(visit.language);
-    let day = end.and_then(|end| last_day(visit.language, end, time_zone::local()));
-    visit.field(FIELD, words.label).hint(words.hint).value(day.unwrap_or_default())
+pub(super) fn field(context: &RequestContext, end: Option<Timestamp>) -> Field {
+    let words = Words::of(context.language);
+    let day = end.and_then(|end| last_day(context.language, end, time_zone::local()));
+    context.field(FIELD, words.label).hint(words.hint).value(day.unwrap_or_default())
 }
 
 /// The end of the day that was typed. `None` if none was.
-pub(super) fn typed_end(visit: &RequestContext) -> Result<Option<Timestamp>, &'static str> {
-    let present = visit.typed(PRESENT_END).parse().ok();
-    end_of(visit.language, visit.typed(FIELD), present, Timestamp::now(), time_zone::local())
+pub(super) fn typed_end(context: &RequestContext) -> Result<Option<Timestamp>, &'static str> {
+    let present = context.typed(PRESENT_END).parse().ok();
+    end_of(context.language, context.typed(FIELD), present, Timestamp::now(), time_zone::local())
 }
 
 fn last_day(language: Language, end: Timestamp, zone: TimeZone) -> Option<String> {

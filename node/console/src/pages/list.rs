@@ -47,64 +47,64 @@ pub(super) const PAGES: &[Page] = &[
         path: "/list",
         call: Rpc::named("ListService/ListEntries"),
         in_navigation: Some(|language| Words::of(language).title),
-        show: |visit| Box::pin(list(visit)),
+        show: |context| Box::pin(list(context)),
         send: None,
     },
     Page {
         path: "/list/{id}/measure",
         call: Rpc::named("ListService/AttachMeasure"),
         in_navigation: None,
-        show: |visit| Box::pin(attach::show(visit)),
-        send: Some(|visit| Box::pin(attach::send(visit))),
+        show: |context| Box::pin(attach::show(context)),
+        send: Some(|context| Box::pin(attach::send(context))),
     },
     Page {
         path: "/list/{id}/end",
         call: Rpc::named("ListService/EndMeasure"),
         in_navigation: None,
-        show: |visit| Box::pin(end::show(visit)),
-        send: Some(|visit| Box::pin(end::send(visit))),
+        show: |context| Box::pin(end::show(context)),
+        send: Some(|context| Box::pin(end::send(context))),
     },
     Page {
         path: "/measures/by-state",
         call: Rpc::named("ListService/ListEntries"),
         in_navigation: None,
-        show: |visit| Box::pin(by_state::show(visit)),
+        show: |context| Box::pin(by_state::show(context)),
         send: None,
     },
     Page {
         path: "/measures",
         call: Rpc::named("ListService/ListEntries"),
         in_navigation: None,
-        show: |visit| Box::pin(to_end::list(visit)),
+        show: |context| Box::pin(to_end::list(context)),
         send: None,
     },
     Page {
         path: "/list/{id}/review",
         call: Rpc::named("ListService/ReviewEntry"),
         in_navigation: None,
-        show: |visit| Box::pin(own::show(visit)),
-        send: Some(|visit| Box::pin(own::send(visit))),
+        show: |context| Box::pin(own::show(context)),
+        send: Some(|context| Box::pin(own::send(context))),
     },
     Page {
         path: "/list/{id}/delist",
         call: Rpc::named("BallotService/TableMotion"),
         in_navigation: None,
-        show: |visit| Box::pin(delist::show(visit)),
-        send: Some(|visit| Box::pin(delist::send(visit))),
+        show: |context| Box::pin(delist::show(context)),
+        send: Some(|context| Box::pin(delist::send(context))),
     },
     Page {
         path: "/list/{id}/erase-texts",
         call: Rpc::named("BallotService/TableMotion"),
         in_navigation: None,
-        show: |visit| Box::pin(erase_texts::show(visit)),
-        send: Some(|visit| Box::pin(erase_texts::send(visit))),
+        show: |context| Box::pin(erase_texts::show(context)),
+        send: Some(|context| Box::pin(erase_texts::send(context))),
     },
     Page {
         path: "/list/{id}/merge",
         call: Rpc::named("BallotService/TableMotion"),
         in_navigation: None,
-        show: |visit| Box::pin(merge::show(visit)),
-        send: Some(|visit| Box::pin(merge::send(visit))),
+        show: |context| Box::pin(merge::show(context)),
+        send: Some(|context| Box::pin(merge::send(context))),
     },
 ];
 
@@ -119,21 +119,21 @@ struct List {
     links: Vec<Cell>,
 }
 
-async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let is_all = visit.query_value("all") == "yes";
-    let is_whole = SORT_AND_FILTER.iter().any(|name| !visit.query_value(name).is_empty());
-    let (size, from) = if is_whole { (SORTED_MAX, "") } else { (PART, visit.query_value(NextPage::TOKEN)) };
-    let (entries, token) = entry_search::page(visit, visit.searched(), is_all, size, from).await?;
+async fn list(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let is_all = context.query_value("all") == "yes";
+    let is_whole = SORT_AND_FILTER.iter().any(|name| !context.query_value(name).is_empty());
+    let (size, from) = if is_whole { (SORTED_MAX, "") } else { (PART, context.query_value(NextPage::TOKEN)) };
+    let (entries, token) = entry_search::page(context, context.searched(), is_all, size, from).await?;
     let columns = [words.name, words.status, words.measures, words.since];
     let caption = if is_all { words.all } else { words.listed };
-    let table = Table::new(language, caption, &columns, entries.iter().map(|entry| row(visit, entry)).collect());
+    let table = Table::new(language, caption, &columns, entries.iter().map(|entry| row(context, entry)).collect());
     let (is_first, is_last) = (from.is_empty(), token.is_empty());
     let limit = if is_whole { words.too_many } else { words.in_parts };
     let part = |token: &str| {
         let values = [
-            ("all", visit.query_value("all")),
-            (Search::NAME, visit.query_value(Search::NAME)),
+            ("all", context.query_value("all")),
+            (Search::NAME, context.query_value(Search::NAME)),
             (NextPage::TOKEN, token),
         ];
         address("/list", values.into_iter().filter(|(_, value)| !value.is_empty()))
@@ -143,14 +143,14 @@ async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
         (!is_last && !is_whole, words.next_part, part(&token)),
         (is_all, words.show_listed, "/list".to_owned()),
         (!is_all, words.show_all, "/list?all=yes".to_owned()),
-        (visit.person.role == Role::Operator, words.several, "/sets/measures".to_owned()),
-        (visit.person.role == Role::Operator, words.review_several, "/sets/reviews".to_owned()),
-        (visit.person.role == Role::Operator, words.delist_several, "/sets/delistings".to_owned()),
+        (context.person.role == Role::Operator, words.several, "/sets/measures".to_owned()),
+        (context.person.role == Role::Operator, words.review_several, "/sets/reviews".to_owned()),
+        (context.person.role == Role::Operator, words.delist_several, "/sets/delistings".to_owned()),
     ];
     let page = List {
-        search: visit.search(words.search, words.search_hint).kept(if is_all { &[("all", "yes")] } else { &[] }),
+        search: context.search(words.search, words.search_hint).kept(if is_all { &[("all", "yes")] } else { &[] }),
         by_state: by_state::Words::of(language).title,
-        entries: visit.named_listing("entries", table),
+        entries: context.named_listing("entries", table),
         in_parts: if is_first && is_last { String::new() } else { fill(limit, &[&size.to_string()]) },
         links: links
             .into_iter()
@@ -161,8 +161,8 @@ async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
     PageContent::new(words.title, HighestMarking::default(), &page)
 }
 
-fn row(visit: &RequestContext, entry: &Entry) -> Vec<Cell> {
-    let (language, words, id) = (visit.language, Words::of(visit.language), &entry.id);
+fn row(context: &RequestContext, entry: &Entry) -> Vec<Cell> {
+    let (language, words, id) = (context.language, Words::of(context.language), &entry.id);
     let in_force = || entry.measures.iter().filter(|it| it.is_in_force());
     let mut states: Vec<&str> = in_force().map(|it| language.member(it.member.as_str())).collect();
     states.sort_unstable();
@@ -171,7 +171,7 @@ fn row(visit: &RequestContext, entry: &Entry) -> Vec<Cell> {
         0 => words.no_measure.to_owned(),
         1..=STATES_MAX => states.join(", "),
         count => {
-            let has_own = in_force().any(|it| it.member == visit.person.member);
+            let has_own = in_force().any(|it| it.member == context.person.member);
             fill(if has_own { words.states_with_own } else { words.states }, &[&count.to_string()])
         }
     };

@@ -35,8 +35,8 @@ pub(super) struct ListingsPage {
 }
 
 impl ListingsPage {
-    pub(super) fn new(visit: &RequestContext, intro: &'static str, listings: Vec<Listing>) -> Self {
-        Self { intro, neighbours: neighbours(visit), listings }
+    pub(super) fn new(context: &RequestContext, intro: &'static str, listings: Vec<Listing>) -> Self {
+        Self { intro, neighbours: neighbours(context), listings }
     }
 
     pub(super) fn with_link(mut self, link: Cell) -> Self {
@@ -46,14 +46,14 @@ impl ListingsPage {
 }
 
 /// Links to the other pages of the work with official lists.
-pub(super) fn neighbours(visit: &RequestContext) -> Vec<Cell> {
-    let titles = Sections::of(visit.language);
-    let scope = (visit.person.role == Role::Operator).then_some((titles.scope, SCOPE_PATH));
+pub(super) fn neighbours(context: &RequestContext) -> Vec<Cell> {
+    let titles = Sections::of(context.language);
+    let scope = (context.person.role == Role::Operator).then_some((titles.scope, SCOPE_PATH));
     let pages = [(titles.lists, LISTS_PATH), (titles.gaps, GAPS_PATH), (titles.matches, MATCHES_PATH)];
     pages
         .into_iter()
         .chain(scope)
-        .filter(|(_, to)| *to != visit.path)
+        .filter(|(_, to)| *to != context.path)
         .map(|(title, to)| Cell::link(title, to))
         .collect()
 }

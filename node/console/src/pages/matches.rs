@@ -22,22 +22,23 @@ pub(super) const PAGES: &[Page] = &[
         path: MATCHES_PATH,
         call: Rpc::named("MatchService/ListCandidates"),
         in_navigation: Some(|language| Sections::of(language).matches),
-        show: |visit| Box::pin(list(visit)),
+        show: |context| Box::pin(list(context)),
         send: None,
     },
     Page {
         path: PAIR_PATH,
         call: Rpc::named("MatchService/DecideMatch"),
         in_navigation: None,
-        show: |visit| Box::pin(pair::show(visit)),
-        send: Some(|visit| Box::pin(pair::send(visit))),
+        show: |context| Box::pin(pair::show(context)),
+        send: Some(|context| Box::pin(pair::send(context))),
     },
 ];
 
-async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let (undecided, decisions) = (UndecidedPairs::get(visit.node()).await?, MatchDecision::all(visit.node()).await?);
-    let to = |a, b| if visit.person.role == Role::Operator { pair_address(a, b) } else { String::new() };
+async fn list(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let (undecided, decisions) =
+        (UndecidedPairs::get(context.node()).await?, MatchDecision::all(context.node()).await?);
+    let to = |a, b| if context.person.role == Role::Operator { pair_address(a, b) } else { String::new() };
     let pairs = undecided.all().map(|pair| {
         vec![
             Cell::link(&pair.name_a, to(&pair.a, &pair.b)).note(source_record(language, &pair.a)),
@@ -47,12 +48,12 @@ async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
     });
     let pairs = Table::new(language, words.undecided, &[words.first, words.second, words.evidence], pairs.collect());
     let rows = decisions.iter().map(|it| {
-        let ([a, b], [what, when]) = ([&it.a, &it.b].map(|it| source_record(language, it)), decided(visit, it));
+        let ([a, b], [what, when]) = ([&it.a, &it.b].map(|it| source_record(language, it)), decided(context, it));
         vec![Cell::link(a, to(&it.a, &it.b)), b.into(), what, when]
     });
     let columns = [words.first, words.second, words.decision, words.when];
-    let decisions = visit.named_listing("decisions", Table::new(language, words.decisions, &columns, rows.collect()));
-    let page = ListingsPage::new(visit, words.intro, vec![visit.listing(pairs), decisions]);
+    let decisions = context.named_listing("decisions", Table::new(language, words.decisions, &columns, rows.collect()));
+    let page = ListingsPage::new(context, words.intro, vec![context.listing(pairs), decisions]);
     let more = (undecided.all().len() >= UndecidedPairs::MAX.into()).then_some(words.more);
     Ok(PageContent::new(Sections::of(language).matches, HighestMarking::default(), &page)?.cautions(more))
 }

@@ -17,7 +17,7 @@ pub(super) const PAGES: &[Page] = &[Page {
     path: "/more",
     call: Rpc::named("RecordService/ListRecords"),
     in_navigation: Some(|language| Words::of(language).navigation),
-    show: |visit| Box::pin(std::future::ready(show(visit))),
+    show: |context| Box::pin(std::future::ready(show(context))),
     send: None,
 }];
 
@@ -66,25 +66,25 @@ struct More {
     links: Vec<Cell>,
 }
 
-fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let links = links(visit, |page| !is_in_header(page, visit.person.role));
+fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let links = links(context, |page| !is_in_header(page, context.person.role));
     let links =
-        links.into_iter().map(|link| Cell { note: purpose(visit.language, &link.to).to_owned(), ..link }).collect();
-    PageContent::new(Words::of(visit.language).title, HighestMarking::default(), &More { links })
+        links.into_iter().map(|link| Cell { note: purpose(context.language, &link.to).to_owned(), ..link }).collect();
+    PageContent::new(Words::of(context.language).title, HighestMarking::default(), &More { links })
 }
 
 /// Links to the sections that are wanted, and that this person can open.
-pub(super) fn links(visit: &RequestContext, is_wanted: impl Fn(&Page) -> bool) -> Vec<Cell> {
-    let words = Words::of(visit.language);
+pub(super) fn links(context: &RequestContext, is_wanted: impl Fn(&Page) -> bool) -> Vec<Cell> {
+    let words = Words::of(context.language);
     let pages = SUBJECTS.iter().copied().flatten();
-    let pages = pages.filter(|page| page.call.roles.contains(&visit.person.role) && is_wanted(page));
-    let pages = pages.filter(|page| !page.call.needs_list || visit.node().row().voting);
+    let pages = pages.filter(|page| page.call.roles.contains(&context.person.role) && is_wanted(page));
+    let pages = pages.filter(|page| !page.call.needs_list || context.node().row().voting);
     let links = pages.filter_map(|page| {
         let name = match page.path {
             "/recalls" => words.recalls,
             "/releases" => words.releases,
             "/measures" => words.measures,
-            _ => page.in_navigation?(visit.language),
+            _ => page.in_navigation?(context.language),
         };
         Some(Cell::link(name, page.path))
     });

@@ -20,7 +20,7 @@ pub(super) const PAGES: &[Page] = &[Page {
     path: "/news",
     call: Rpc::named("CaseService/GetNews"),
     in_navigation: Some(|language| Words::of(language).title),
-    show: |visit| Box::pin(show(visit)),
+    show: |context| Box::pin(show(context)),
     send: None,
 }];
 
@@ -50,22 +50,22 @@ pub(super) struct Headlines {
 
 impl Headlines {
     /// `None` for a role that has no news.
-    pub(super) async fn latest(visit: &RequestContext) -> Result<Option<Self>, Problem> {
-        if !matches!(visit.person.role, Role::Operator | Role::Approver) {
+    pub(super) async fn latest(context: &RequestContext) -> Result<Option<Self>, Problem> {
+        if !matches!(context.person.role, Role::Operator | Role::Approver) {
             return Ok(None);
         }
-        let news = News::get(visit.node(), None, None, LATEST_MAX).await?;
-        Ok(Some(Self::of(visit, news).await?))
+        let news = News::get(context.node(), None, None, LATEST_MAX).await?;
+        Ok(Some(Self::of(context, news).await?))
     }
 
-    async fn of(visit: &RequestContext, news: News) -> Result<Self, Problem> {
-        let (language, words) = (visit.language, Words::of(visit.language));
+    async fn of(context: &RequestContext, news: News) -> Result<Self, Problem> {
+        let (language, words) = (context.language, Words::of(context.language));
         let named = news.lines.iter().filter(|line| line.count == 1 && line.subject.is_empty());
         let has_title = |kind| matches!(kind, RecordKind::Proposal | RecordKind::Incident | RecordKind::Evidence);
         let ids: Vec<_> = named
             .filter_map(|line| line.record.filter(|id| has_title(id.kind()) || line.kind == NewsKind::InquiryReplied))
             .collect();
-        let titles = Titles::get(visit.node(), ids).await?;
+        let titles = Titles::get(context.node(), ids).await?;
         let line = |line: &NewsLine| {
             let time = language.time(line.time);
             let when = if line.ballot.is_some() { fill(words.tabled, &[&time]) } else { time };
@@ -88,14 +88,14 @@ struct List {
 }
 
 /// With `kind` and `state`: the events that one line stands for.
-async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let kind = NewsKind::from_raw(&RawCode::new(visit.query_value("kind")));
-    let news = News::get(visit.node(), kind, visit.query_value("state").parse().ok(), LINES_MAX).await?;
+async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let kind = NewsKind::from_raw(&RawCode::new(context.query_value("kind")));
+    let news = News::get(context.node(), kind, context.query_value("state").parse().ok(), LINES_MAX).await?;
     let is_cut = news.is_incomplete || news.lines.len() >= usize::from(LINES_MAX);
     let notice = if is_cut { words.incomplete } else { "" };
-    let headlines = Headlines::of(visit, news).await?;
+    let headlines = Headlines::of(context, news).await?;
     let rows = headlines.lines.into_iter().map(|(what, when)| vec![what, Cell::from(when)]);
-    let listing = visit.listing(Table::new(language, words.caption, &[words.what, words.when], rows.collect()));
+    let listing = context.listing(Table::new(language, words.caption, &[words.what, words.when], rows.collect()));
     PageContent::new(words.title, headlines.marking, &List { notice, listing })
 }

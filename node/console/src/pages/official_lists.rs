@@ -48,21 +48,21 @@ pub(super) const PAGES: &[Page] = &[Page {
     path: LISTS_PATH,
     call: Rpc::named("ImportService/DiffSnapshots"),
     in_navigation: Some(|language| Sections::of(language).lists),
-    show: |visit| Box::pin(show(visit)),
+    show: |context| Box::pin(show(context)),
     send: None,
 }];
 
-async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
+async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
     let counts = |counts: [u64; 3]| fill(words.counts, &counts.map(|it| it.to_string()).each_ref().map(String::as_str));
     let (mut lists, mut changed) = (Vec::new(), Vec::new());
-    for list in Snapshot::newest(visit.node()).await? {
+    for list in Snapshot::newest(context.node()).await? {
         let name = language.known_term("official_list", list.list.as_str()).unwrap_or(list.list.as_str());
         if list.number < 2 {
             lists.push(list_row(language, name, &list, words.first.into()));
             continue;
         }
-        let found = ListChanges::get(visit.node(), &list.list, (list.number - 1, list.number), true).await?;
+        let found = ListChanges::get(context.node(), &list.list, (list.number - 1, list.number), true).await?;
         let found = found.ok_or(Problem::NotMade)?;
         changed.extend(change_rows(language, name, &found));
         let ours = counts([found.added.len(), found.changed.len(), found.removed.len()].map(|count| count as u64));
@@ -72,7 +72,8 @@ async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
     let lists =
         Table::new(language, words.lists, &[words.list, words.dated, words.imported, words.status, words.ours], lists);
     let changed = Table::new(language, words.ours, &[words.name, words.list, words.change, words.details], changed);
-    let page = ListingsPage::new(visit, words.intro, vec![visit.named_listing("lists", lists), visit.listing(changed)]);
+    let page =
+        ListingsPage::new(context, words.intro, vec![context.named_listing("lists", lists), context.listing(changed)]);
     PageContent::new(Sections::of(language).lists, HighestMarking::default(), &page)
 }
 

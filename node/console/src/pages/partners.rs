@@ -33,106 +33,106 @@ pub(super) const PAGES: &[Page] = &[
         path: "/partners",
         call: Rpc::named("PolicyService/ListPolicies"),
         in_navigation: Some(|language| Words::of(language).partners),
-        show: |visit| Box::pin(list(visit)),
+        show: |context| Box::pin(list(context)),
         send: None,
     },
     Page {
         path: confirm::PATH,
         call: Rpc::named("PolicyService/ConfirmPolicies"),
         in_navigation: None,
-        show: |visit| Box::pin(confirm::show(visit)),
-        send: Some(|visit| Box::pin(confirm::send(visit))),
+        show: |context| Box::pin(confirm::show(context)),
+        send: Some(|context| Box::pin(confirm::send(context))),
     },
     Page {
         path: "/partners/{party}",
         call: Rpc::named("PolicyService/GetPolicy"),
         in_navigation: None,
-        show: |visit| Box::pin(show::show(visit)),
+        show: |context| Box::pin(show::show(context)),
         send: None,
     },
     Page {
         path: "/partners/{party}/records",
         call: Rpc::named("RecallService/ListHeldRecords"),
         in_navigation: None,
-        show: |visit| Box::pin(held::show(visit)),
+        show: |context| Box::pin(held::show(context)),
         send: None,
     },
     Page {
         path: "/partners/{party}/take-back",
         call: Rpc::named("RecallService/TakeBackRecords"),
         in_navigation: None,
-        show: |visit| Box::pin(take_back::show(visit)),
-        send: Some(|visit| Box::pin(take_back::send(visit))),
+        show: |context| Box::pin(take_back::show(context)),
+        send: Some(|context| Box::pin(take_back::send(context))),
     },
     Page {
         path: "/partners/{party}/change",
         call: Rpc::named("PolicyService/SimulatePolicy"),
         in_navigation: None,
-        show: |visit| Box::pin(choose::show(visit)),
-        send: Some(|visit| Box::pin(choose::send(visit))),
+        show: |context| Box::pin(choose::show(context)),
+        send: Some(|context| Box::pin(choose::send(context))),
     },
     Page {
         path: "/partners/{party}/preview",
         call: Rpc::named("PolicyService/ApplyPolicy"),
         in_navigation: None,
-        show: |visit| Box::pin(preview::show(visit)),
-        send: Some(|visit| Box::pin(preview::send(visit))),
+        show: |context| Box::pin(preview::show(context)),
+        send: Some(|context| Box::pin(preview::send(context))),
     },
     Page {
         path: "/groups",
         call: Rpc::named("PolicyService/ListPolicies"),
         in_navigation: None,
-        show: |visit| Box::pin(groups::list::show(visit)),
+        show: |context| Box::pin(groups::list::show(context)),
         send: None,
     },
     Page {
         path: "/groups/new",
         call: Rpc::named("PolicyService/SetPartyGroup"),
         in_navigation: None,
-        show: |visit| Box::pin(groups::members::show_new(visit)),
-        send: Some(|visit| Box::pin(groups::members::create(visit))),
+        show: |context| Box::pin(groups::members::show_new(context)),
+        send: Some(|context| Box::pin(groups::members::create(context))),
     },
     Page {
         path: "/groups/{group}",
         call: Rpc::named("PolicyService/ListPolicies"),
         in_navigation: None,
-        show: |visit| Box::pin(groups::show::show(visit)),
+        show: |context| Box::pin(groups::show::show(context)),
         send: None,
     },
     Page {
         path: "/groups/{group}/members",
         call: Rpc::named("PolicyService/SetPartyGroup"),
         in_navigation: None,
-        show: |visit| Box::pin(groups::members::show(visit)),
-        send: Some(|visit| Box::pin(groups::members::replace(visit))),
+        show: |context| Box::pin(groups::members::show(context)),
+        send: Some(|context| Box::pin(groups::members::replace(context))),
     },
     Page {
         path: "/groups/{group}/delete",
         call: Rpc::named("PolicyService/DeletePartyGroup"),
         in_navigation: None,
-        show: |visit| Box::pin(groups::delete::show(visit)),
-        send: Some(|visit| Box::pin(groups::delete::send(visit))),
+        show: |context| Box::pin(groups::delete::show(context)),
+        send: Some(|context| Box::pin(groups::delete::send(context))),
     },
     Page {
         path: "/groups/{group}/change",
         call: Rpc::named("PolicyService/PreviewPolicies"),
         in_navigation: None,
-        show: |visit| Box::pin(groups::apply::show_form(visit)),
-        send: Some(|visit| Box::pin(groups::apply::send_form(visit))),
+        show: |context| Box::pin(groups::apply::show_form(context)),
+        send: Some(|context| Box::pin(groups::apply::send_form(context))),
     },
     Page {
         path: "/groups/{group}/preview",
         call: Rpc::named("PolicyService/ApplyPolicies"),
         in_navigation: None,
-        show: |visit| Box::pin(groups::apply::show_preview(visit)),
-        send: Some(|visit| Box::pin(groups::apply::send(visit))),
+        show: |context| Box::pin(groups::apply::show_preview(context)),
+        send: Some(|context| Box::pin(groups::apply::send(context))),
     },
     Page {
         path: "/groups/{group}/decide",
         call: Rpc::named("PolicyService/ExtendGroupPolicy"),
         in_navigation: None,
-        show: |visit| Box::pin(groups::decide::show(visit)),
-        send: Some(|visit| Box::pin(groups::decide::send(visit))),
+        show: |context| Box::pin(groups::decide::show(context)),
+        send: Some(|context| Box::pin(groups::decide::send(context))),
     },
 ];
 
@@ -158,13 +158,14 @@ struct List {
     partners: Listing,
 }
 
-async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let (in_force, blocked) = try_join!(Policy::in_force_with_texts(visit.node()), BlockedAnswer::all(visit.node()))?;
-    let active = roster::others(visit).await?;
-    let unconfirmed = Unconfirmed::get(visit).await?;
+async fn list(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let (in_force, blocked) =
+        try_join!(Policy::in_force_with_texts(context.node()), BlockedAnswer::all(context.node()))?;
+    let active = roster::others(context).await?;
+    let unconfirmed = Unconfirmed::get(context).await?;
     // They may still hold what their policy once allowed.
-    let inactive = in_force.iter().map(|it| it.party).filter(|it| !active.contains(it) && *it != visit.person.member);
+    let inactive = in_force.iter().map(|it| it.party).filter(|it| !active.contains(it) && *it != context.person.member);
     let rows = active.iter().copied().chain(inactive).map(|party| {
         let policy = in_force.iter().find(|policy| policy.party == party);
         let kind = InForce::of(policy);
@@ -182,6 +183,6 @@ async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
         ]
     });
     let columns = [words.partner, words.status, words.may_see, words.since];
-    let partners = visit.listing(Table::new(language, words.policies, &columns, rows.collect()));
+    let partners = context.listing(Table::new(language, words.policies, &columns, rows.collect()));
     PageContent::new(words.title, HighestMarking::default(), &List { words, partners })
 }

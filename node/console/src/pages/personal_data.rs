@@ -26,22 +26,22 @@ pub(super) const PAGES: &[Page] = &[
         path: "/personal-data",
         call: Rpc::named("PersonalDataService/SearchPerson"),
         in_navigation: Some(|language| Words::of(language).title),
-        show: |visit| Box::pin(async { form(visit).content(HighestMarking::default()) }),
-        send: Some(|visit| Box::pin(send(visit))),
+        show: |context| Box::pin(async { form(context).content(HighestMarking::default()) }),
+        send: Some(|context| Box::pin(send(context))),
     },
     Page {
         path: "/personal-data/erase",
         call: Rpc::named("PersonalDataService/EraseRecords"),
         in_navigation: None,
-        show: |visit| Box::pin(chosen::show_erasure(visit)),
-        send: Some(|visit| Box::pin(chosen::send_erasure(visit))),
+        show: |context| Box::pin(chosen::show_erasure(context)),
+        send: Some(|context| Box::pin(chosen::send_erasure(context))),
     },
     Page {
         path: "/personal-data/copy",
         call: Rpc::named("PersonalDataService/ExportRecord"),
         in_navigation: None,
-        show: |visit| Box::pin(async { chosen::show_copy(visit) }),
-        send: Some(|visit| Box::pin(chosen::send_copy(visit))),
+        show: |context| Box::pin(async { chosen::show_copy(context) }),
+        send: Some(|context| Box::pin(chosen::send_copy(context))),
     },
 ];
 
@@ -174,13 +174,13 @@ impl PersonalDataPage {
     }
 }
 
-fn form(visit: &RequestContext) -> PersonalDataPage {
-    let words = Words::of(visit.language);
+fn form(context: &RequestContext) -> PersonalDataPage {
+    let words = Words::of(context.language);
     let kept = [words.kept_own, words.kept_copies, words.kept_entries, words.kept_always, words.kept_outside];
     PersonalDataPage {
         words,
-        form: visit.form(),
-        item: visit.field("name", words.name).hint(words.name_hint).into(),
+        form: context.form(),
+        item: context.field("name", words.name).hint(words.name_hint).into(),
         tables: Vec::new(),
         has_ticks: false,
         of_partners: 0,
@@ -188,17 +188,17 @@ fn form(visit: &RequestContext) -> PersonalDataPage {
     }
 }
 
-async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    let (words, mut page) = (Words::of(visit.language), form(visit));
-    let found = PersonalDataHits::find(visit.node(), visit.typed("name"), ROWS_MAX).await?;
+async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    let (words, mut page) = (Words::of(context.language), form(context));
+    let found = PersonalDataHits::find(context.node(), context.typed("name"), ROWS_MAX).await?;
     let mut columns = vec![words.what, words.place, words.fields, words.marking];
-    columns.extend((visit.person.role == Role::Operator).then_some(words.action));
+    columns.extend((context.person.role == Role::Operator).then_some(words.action));
     for (caption, is_partial) in [(words.whole, false), (words.partial, true)] {
         let rows =
-            Vec::from_iter(found.holdings.iter().filter(|it| it.is_partial == is_partial).map(|it| row(visit, it)));
-        page.tables.extend((!rows.is_empty()).then(|| Table::new(visit.language, caption, &columns, rows)));
+            Vec::from_iter(found.holdings.iter().filter(|it| it.is_partial == is_partial).map(|it| row(context, it)));
+        page.tables.extend((!rows.is_empty()).then(|| Table::new(context.language, caption, &columns, rows)));
     }
-    page.has_ticks = found.holdings.iter().any(|it| can_be_ticked(visit, it));
+    page.has_ticks = found.holdings.iter().any(|it| can_be_ticked(context, it));
     let of_partners = found.holdings.iter().filter(|it| it.place == Place::PartnerCopy && !it.is_partial);
     page.of_partners = of_partners.count();
     page.lists.insert(0, (words.searched, found.searched.iter().map(|it| searched(words, it)).collect()));
@@ -215,8 +215,8 @@ async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     Ok(Done::show(page.content(records.and(&ballots))?.status(status.into()).cautions(cautions)))
 }
 
-fn row(visit: &RequestContext, found: &PersonalDataHit) -> Vec<Cell> {
-    let (language, words, id) = (visit.language, Words::of(visit.language), &found.id);
+fn row(context: &RequestContext, found: &PersonalDataHit) -> Vec<Cell> {
+    let (language, words, id) = (context.language, Words::of(context.language), &found.id);
     let (place, to) = match found.place {
         Place::OwnRecord => (words.own, address_of_record(found)),
         Place::PartnerCopy => (words.copy, address_of_record(found)),
@@ -235,7 +235,7 @@ fn row(visit: &RequestContext, found: &PersonalDataHit) -> Vec<Cell> {
     let title = Some(capitalised(&language.title(&found.title))).filter(|title| !title.is_empty());
     let title = Cell::link(title.as_deref().unwrap_or(place), to.unwrap_or_default());
     // Namesakes are found, too, so nothing is ticked beforehand.
-    let title = if can_be_ticked(visit, found) { title.tick(chosen::IDS, id, false) } else { title };
+    let title = if can_be_ticked(context, found) { title.tick(chosen::IDS, id, false) } else { title };
     let fields = Vec::from_iter(found.fields.iter().map(|field| language.term("field", field)));
     let mut row = vec![
         if found.place == Place::Ballot { title } else { title.note(id) },
@@ -248,12 +248,12 @@ fn row(visit: &RequestContext, found: &PersonalDataHit) -> Vec<Cell> {
         if found.banner.is_empty() { Cell::default() } else { Cell::marking(&found.banner) },
     ];
     let erase = (found.place == Place::OwnRecord).then(|| Cell::link(words.erase, format!("/records/{id}/erase")));
-    row.extend((visit.person.role == Role::Operator).then(|| erase.unwrap_or_default()));
+    row.extend((context.person.role == Role::Operator).then(|| erase.unwrap_or_default()));
     row
 }
 
-fn can_be_ticked(visit: &RequestContext, found: &PersonalDataHit) -> bool {
-    visit.person.role == Role::Operator && found.place == Place::OwnRecord
+fn can_be_ticked(context: &RequestContext, found: &PersonalDataHit) -> bool {
+    context.person.role == Role::Operator && found.place == Place::OwnRecord
 }
 
 fn address_of_record(found: &PersonalDataHit) -> Option<String> {

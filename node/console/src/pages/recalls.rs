@@ -21,15 +21,15 @@ pub(super) const PAGES: &[Page] = &[
         path: "/recalls",
         call: Rpc::named("RecallService/ListRecalls"),
         in_navigation: None,
-        show: |visit| Box::pin(list(visit)),
+        show: |context| Box::pin(list(context)),
         send: None,
     },
     Page {
         path: "/recalls/{id}",
         call: Rpc::named("RecallService/ListRecalls"),
         in_navigation: None,
-        show: |visit| Box::pin(show(visit)),
-        send: Some(|visit| Box::pin(received::send(visit))),
+        show: |context| Box::pin(show(context)),
+        send: Some(|context| Box::pin(received::send(context))),
     },
 ];
 
@@ -51,9 +51,10 @@ texts! { struct Words {
     more: "Only the {} most recent recalls are shown.", "Seuls les {} rappels les plus récents sont affichés.";
 } }
 
-async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words, common) = (visit.language, Words::of(visit.language), record_page::Words::of(visit.language));
-    let (recalls, has_more) = Recall::list(visit.node(), LISTED_MAX).await?;
+async fn list(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words, common) =
+        (context.language, Words::of(context.language), record_page::Words::of(context.language));
+    let (recalls, has_more) = Recall::list(context.node(), LISTED_MAX).await?;
     let link = |record: RecordId, recall: RecordId| Cell::link(record.to_string(), format!("/recalls/{recall}"));
     let (mut own, mut others) = (Vec::new(), Vec::new());
     for recall in recalls {
@@ -74,10 +75,11 @@ async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
     let own = Table::new(language, words.made, &[common.record, common.status, common.date], own);
     let others =
         Table::new(language, words.received, &[common.record, words.originator, common.status, common.date], others);
-    let mut listings = vec![visit.listing(own), visit.named_listing("received", others)];
-    let retained = RetainedCopy::all(visit.node()).await?;
-    listings.extend((!retained.is_empty()).then(|| visit.named_listing("retained", retained_table(visit, &retained))));
-    let partners = roster::all_others(visit).await?;
+    let mut listings = vec![context.listing(own), context.named_listing("received", others)];
+    let retained = RetainedCopy::all(context.node()).await?;
+    listings
+        .extend((!retained.is_empty()).then(|| context.named_listing("retained", retained_table(context, &retained))));
+    let partners = roster::all_others(context).await?;
     let held = partners.iter().map(|it| Cell::link(language.member(it.as_str()), format!("/partners/{it}/records")));
     let page = RecordPage {
         lead: words.lead.to_owned(),
@@ -89,12 +91,12 @@ async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
     PageContent::new(words.title, HighestMarking::default(), &page)
 }
 
-fn retained_table(visit: &RequestContext, retained: &[RetainedCopy]) -> Table {
-    let language = visit.language;
+fn retained_table(context: &RequestContext, retained: &[RetainedCopy]) -> Table {
+    let language = context.language;
     let words = Words::of(language);
     let common = record_page::Words::of(language);
     let rows = retained.iter().map(|copy| {
-        let is_operator = visit.person.role == Role::Operator;
+        let is_operator = context.person.role == Role::Operator;
         let to = if is_operator { format!("/records/{}/retain", copy.record) } else { String::new() };
         vec![
             Cell::link(copy.record.to_string(), to),
@@ -107,12 +109,12 @@ fn retained_table(visit: &RequestContext, retained: &[RetainedCopy]) -> Table {
 }
 
 /// The id is that of the recall or of the record.
-async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let id: RecordId = visit.parsed_id("id")?;
-    let content = if id.originator() == visit.person.member {
-        Box::pin(made::show(visit, id)).await?
+async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let id: RecordId = context.parsed_id("id")?;
+    let content = if id.originator() == context.person.member {
+        Box::pin(made::show(context, id)).await?
     } else {
-        Box::pin(received::show(visit, id)).await?
+        Box::pin(received::show(context, id)).await?
     };
-    Ok(content.breadcrumbs(vec![(Words::of(visit.language).title.to_owned(), "/recalls".to_owned())]))
+    Ok(content.breadcrumbs(vec![(Words::of(context.language).title.to_owned(), "/recalls".to_owned())]))
 }

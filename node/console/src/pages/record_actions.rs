@@ -25,50 +25,50 @@ pub(super) const PAGES: &[Page] = &[
         path: "/records/{id}/withdraw",
         call: Rpc::named("RecordService/WithdrawRecord"),
         in_navigation: None,
-        show: |visit| Box::pin(withdraw::show(visit)),
-        send: Some(|visit| Box::pin(withdraw::send(visit))),
+        show: |context| Box::pin(withdraw::show(context)),
+        send: Some(|context| Box::pin(withdraw::send(context))),
     },
     Page {
         path: "/records/{id}/recall",
         call: Rpc::named("RecallService/StartRecall"),
         in_navigation: None,
-        show: |visit| Box::pin(recall::show(visit)),
-        send: Some(|visit| Box::pin(recall::send(visit))),
+        show: |context| Box::pin(recall::show(context)),
+        send: Some(|context| Box::pin(recall::send(context))),
     },
     Page {
         path: "/records/{id}/erase",
         call: Rpc::named("PersonalDataService/EraseRecord"),
         in_navigation: None,
-        show: |visit| Box::pin(erase::show(visit)),
-        send: Some(|visit| Box::pin(erase::send(visit))),
+        show: |context| Box::pin(erase::show(context)),
+        send: Some(|context| Box::pin(erase::send(context))),
     },
     Page {
         path: "/records/{id}/release",
         call: Rpc::named("ReleaseService/RequestRelease"),
         in_navigation: None,
-        show: |visit| Box::pin(release::show(visit)),
-        send: Some(|visit| Box::pin(release::send(visit))),
+        show: |context| Box::pin(release::show(context)),
+        send: Some(|context| Box::pin(release::send(context))),
     },
     Page {
         path: "/records/{id}/grant",
         call: Rpc::named("ReleaseService/AnswerRelease"),
         in_navigation: None,
-        show: |visit| Box::pin(grant::show(visit)),
-        send: Some(|visit| Box::pin(grant::send(visit))),
+        show: |context| Box::pin(grant::show(context)),
+        send: Some(|context| Box::pin(grant::send(context))),
     },
     Page {
         path: "/records/{id}/retain",
         call: Rpc::named("RecallService/HoldCopy"),
         in_navigation: None,
-        show: |visit| Box::pin(retain::show(visit)),
-        send: Some(|visit| Box::pin(retain::send(visit))),
+        show: |context| Box::pin(retain::show(context)),
+        send: Some(|context| Box::pin(retain::send(context))),
     },
     Page {
         path: "/records/{id}/consent",
         call: Rpc::named("ReleaseService/RequestRelease"),
         in_navigation: None,
-        show: |visit| Box::pin(consent::show(visit)),
-        send: Some(|visit| Box::pin(consent::send(visit))),
+        show: |context| Box::pin(consent::show(context)),
+        send: Some(|context| Box::pin(consent::send(context))),
     },
 ];
 
@@ -82,9 +82,9 @@ texts! { struct Words {
 } }
 
 /// The links to what this person can do with the record now.
-pub(super) fn links(visit: &RequestContext, record: &Record) -> Vec<Cell> {
-    let words = Words::of(visit.language);
-    let may_erase = visit.person.role == Role::Operator && record.originator == visit.person.member;
+pub(super) fn links(context: &RequestContext, record: &Record) -> Vec<Cell> {
+    let words = Words::of(context.language);
+    let may_erase = context.person.role == Role::Operator && record.originator == context.person.member;
     let erase = may_erase.then(|| Cell::destructive(words.erase, format!("/records/{}/erase", record.id)));
     let actions = match record.state {
         RecordState::Recalled => {
@@ -93,7 +93,7 @@ pub(super) fn links(visit: &RequestContext, record: &Record) -> Vec<Cell> {
                 .chain(erase)
                 .collect();
         }
-        _ if visit.person.role != Role::Operator => return Vec::new(),
+        _ if context.person.role != Role::Operator => return Vec::new(),
         RecordState::Unknown => return Vec::new(),
         RecordState::Received => [Some((words.release, "release")), Some((words.retain, "retain"))],
         RecordState::Withdrawn => [None, Some((words.recall, "recall"))],
@@ -108,10 +108,10 @@ pub(super) fn links(visit: &RequestContext, record: &Record) -> Vec<Cell> {
             Handling::Free => record.intended_use == Some(IntendedUse::Lead),
             handling => IntendedUse::Proceedings.is_allowed_by(handling),
         });
-    let grant = grant::is_offered(visit, record).then(|| (grant::Words::of(visit.language).title, "grant"));
+    let grant = grant::is_offered(context, record).then(|| (grant::Words::of(context.language).title, "grant"));
     std::iter::once(grant)
         .chain(actions)
-        .chain([needs_consent.then(|| (consent::title(visit.language), "consent"))])
+        .chain([needs_consent.then(|| (consent::title(context.language), "consent"))])
         .flatten()
         .map(|(text, page)| {
             let to = format!("/records/{}/{page}", record.id);

@@ -39,38 +39,38 @@ impl RecordPage {
     /// The page of an action on a record, below the record's own page.
     pub(super) async fn below(
         self,
-        visit: &RequestContext,
+        context: &RequestContext,
         title: &str,
         record: &Record,
     ) -> Result<PageContent, Problem> {
-        let title_of_record = capitalised(&visit.language.record_title(record));
+        let title_of_record = capitalised(&context.language.record_title(record));
         let has_name = !title_of_record.is_empty() && !record.is_withdrawn_or_recalled();
         let name = if has_name { title_of_record } else { record.id.to_string() };
         let content = PageContent::new(title, HighestMarking::of([record.banner.as_str()]), &self)?;
         let content = content.caption(&name).breadcrumbs(vec![(name, page_of(record))]);
-        Box::pin(content.with_undecided(visit, record.id)).await
+        Box::pin(content.with_undecided(context, record.id)).await
     }
 }
 
 /// The record in the address. Other roles are refused first, so that they are not logged as having opened it.
-pub(super) async fn for_operator(visit: &RequestContext) -> Result<Record, Problem> {
-    if visit.person.role != Role::Operator {
+pub(super) async fn for_operator(context: &RequestContext) -> Result<Record, Problem> {
+    if context.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
-    Ok(Record::get(visit.node(), visit.parsed_id("id")?).await?)
+    Ok(Record::get(context.node(), context.parsed_id("id")?).await?)
 }
 
 /// The same with its consents and onward grants, for an operator who is about to take it back.
-pub(super) async fn with_grants(visit: &RequestContext) -> Result<Record, Problem> {
-    if visit.person.role != Role::Operator {
+pub(super) async fn with_grants(context: &RequestContext) -> Result<Record, Problem> {
+    if context.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
-    Ok(Record::get_with_grants(visit.node(), visit.parsed_id("id")?).await?)
+    Ok(Record::get_with_grants(context.node(), context.parsed_id("id")?).await?)
 }
 
 /// The own evidence reference in the address, for an operator.
-pub(super) async fn own_evidence(visit: &RequestContext) -> Result<(Record, Box<Evidence>), Problem> {
-    let record = for_operator(visit).await?;
+pub(super) async fn own_evidence(context: &RequestContext) -> Result<(Record, Box<Evidence>), Problem> {
+    let record = for_operator(context).await?;
     let Ok(Document::Evidence(evidence)) = record.own_document() else { return Err(Problem::Missing) };
     Ok((record, evidence))
 }

@@ -36,7 +36,7 @@ const RECORDS_MAX: usize = 1_000;
 
 /// The records of a kind that answer or concern a record or an entry. Only their titles are read.
 pub(super) async fn about(
-    visit: &RequestContext,
+    context: &RequestContext,
     about: Option<LinkTarget>,
     kind: RecordKind,
 ) -> Result<Vec<Record>, CallError> {
@@ -44,7 +44,7 @@ pub(super) async fn about(
         return Ok(Vec::new());
     }
     let filter = RecordFilter { about, ..RecordFilter::of_kind(kind) };
-    let (mut records, _) = Record::list(visit.node(), &filter, RECORDS_MAX).await?;
+    let (mut records, _) = Record::list(context.node(), &filter, RECORDS_MAX).await?;
     // The recall of evidence is followed from its own page.
     records.retain(|record| kind == RecordKind::Evidence || !record.is_withdrawn_or_recalled());
     Ok(records)
@@ -52,18 +52,18 @@ pub(super) async fn about(
 
 /// The records on an entry, and on a proposal. The entry's include those on a proposal that was tabled for it.
 pub(super) async fn of_case(
-    visit: &RequestContext,
+    context: &RequestContext,
     entry: Option<EntryId>,
     proposal: Option<RecordId>,
     is_tabled: bool,
     kind: RecordKind,
 ) -> Result<Vec<Record>, CallError> {
     let is_included = entry.is_some() && is_tabled;
-    let mut records = about(visit, entry.map(LinkTarget::Entry), kind).await?;
+    let mut records = about(context, entry.map(LinkTarget::Entry), kind).await?;
     if is_included {
         return Ok(records);
     }
-    let mut more = about(visit, proposal.map(LinkTarget::Record), kind).await?;
+    let mut more = about(context, proposal.map(LinkTarget::Record), kind).await?;
     more.retain(|record| records.iter().all(|known| known.id != record.id));
     records.extend(more);
     Ok(records)
@@ -87,8 +87,8 @@ pub(super) fn status(language: Language, record: &Record) -> Cell {
 }
 
 /// One row for each record. One that was withdrawn or recalled has its number instead of its title.
-pub(super) fn table(visit: &RequestContext, caption: &str, records: &[Record]) -> Table {
-    let (language, words) = (visit.language, Words::of(visit.language));
+pub(super) fn table(context: &RequestContext, caption: &str, records: &[Record]) -> Table {
+    let (language, words) = (context.language, Words::of(context.language));
     let row = |record: &Record| {
         let title =
             Some(language.record_title(record)).filter(|it| !it.is_empty() && !record.is_withdrawn_or_recalled());

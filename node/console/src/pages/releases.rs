@@ -19,15 +19,15 @@ pub(super) const PAGES: &[Page] = &[
         path: "/releases",
         call: Rpc::named("ReleaseService/ListReleases"),
         in_navigation: None,
-        show: |visit| Box::pin(list(visit)),
+        show: |context| Box::pin(list(context)),
         send: None,
     },
     Page {
         path: "/releases/{id}",
         call: Rpc::named("ReleaseService/ListReleases"),
         in_navigation: None,
-        show: |visit| Box::pin(show::show(visit)),
-        send: Some(|visit| Box::pin(show::send(visit))),
+        show: |context| Box::pin(show::show(context)),
+        send: Some(|context| Box::pin(show::send(context))),
     },
 ];
 
@@ -37,14 +37,14 @@ texts! { struct Words {
     others: "Partners’ records", "Documents des partenaires";
 } }
 
-async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
+async fn list(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
     let (common, facts) = (record_page::Words::of(language), show::Words::of(language));
-    let releases = Releases::get(visit, |_| true).await?;
+    let releases = Releases::get(context, |_| true).await?;
     let (mut own, mut others) = (Vec::new(), Vec::new());
     for release in &releases.all {
         let originator = release.record.originator();
-        let (rows, partner) = if originator == visit.person.member {
+        let (rows, partner) = if originator == context.person.member {
             (&mut own, release.requested_by)
         } else {
             (&mut others, originator)
@@ -60,7 +60,7 @@ async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
     let own = Table::new(language, words.own, &[common.record, facts.by, facts.to, common.status], own);
     let others =
         Table::new(language, words.others, &[common.record, facts.originator, facts.to, common.status], others);
-    let listings = vec![visit.listing(own), visit.named_listing("requested", others)];
+    let listings = vec![context.listing(own), context.named_listing("requested", others)];
     let page = RecordPage { lead: words.lead.to_owned(), listings, ..RecordPage::default() };
     PageContent::new(facts.section, HighestMarking::of(releases.titles.banners()), &page)
 }

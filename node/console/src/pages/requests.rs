@@ -26,22 +26,22 @@ pub(super) const PAGES: &[Page] = &[
         path: "/requests",
         call: Rpc::named("DelistingService/ListDelistingRequests"),
         in_navigation: Some(|language| Words::of(language).title),
-        show: |visit| Box::pin(list(visit)),
+        show: |context| Box::pin(list(context)),
         send: None,
     },
     Page {
         path: "/requests/{id}",
         call: Rpc::named("DelistingService/ListDelistingRequests"),
         in_navigation: None,
-        show: |visit| Box::pin(show::show(visit)),
-        send: Some(|visit| Box::pin(show::send(visit))),
+        show: |context| Box::pin(show::show(context)),
+        send: Some(|context| Box::pin(show::send(context))),
     },
     Page {
         path: "/requests/register/{id}",
         call: Rpc::named("DelistingService/RegisterDelistingRequest"),
         in_navigation: None,
-        show: |visit| Box::pin(register::show(visit)),
-        send: Some(|visit| Box::pin(register::send(visit))),
+        show: |context| Box::pin(register::show(context)),
+        send: Some(|context| Box::pin(register::send(context))),
     },
 ];
 
@@ -52,10 +52,10 @@ struct List {
     requests: Listing,
 }
 
-async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let requests = DelistingRequest::all(visit.node()).await?;
-    let names = Names::get(visit, &requests).await?;
+async fn list(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let requests = DelistingRequest::all(context.node()).await?;
+    let names = Names::get(context, &requests).await?;
     let rows = requests.iter().map(|request| {
         let registered = fill(words.registered_by, &[&language.the(request.member.as_str())]);
         vec![
@@ -67,6 +67,6 @@ async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
     });
     let columns = [words.entry, words.status, words.due, words.answers];
     let marking = HighestMarking::of(requests.iter().map(|request| request.banner.as_str()));
-    let page = List { words, requests: visit.listing(Table::new(language, words.by_due, &columns, rows.collect())) };
+    let page = List { words, requests: context.listing(Table::new(language, words.by_due, &columns, rows.collect())) };
     PageContent::new(words.title, marking, &page)
 }

@@ -21,8 +21,8 @@ pub(super) const PAGES: &[Page] = &[Page {
     path: "/approvals/{id}/erase-reasons",
     call: Rpc::named("PersonalDataService/EraseReviewReasons"),
     in_navigation: None,
-    show: |visit| Box::pin(show_erasure(visit)),
-    send: Some(|visit| Box::pin(send_erasure(visit))),
+    show: |context| Box::pin(show_erasure(context)),
+    send: Some(|context| Box::pin(send_erasure(context))),
 }];
 
 texts! { pub(super) struct Words {
@@ -88,32 +88,32 @@ struct Review {
 
 impl ReviewReasonsPart {
     /// The reasons of the review that an approval requests. `None` if it is no review.
-    pub(super) async fn of_approval(visit: &RequestContext, approval: &Approval) -> Result<Option<Self>, Problem> {
+    pub(super) async fn of_approval(context: &RequestContext, approval: &Approval) -> Result<Option<Self>, Problem> {
         if approval.kind != Some(ApprovalKind::Review) {
             return Ok(None);
         }
-        let found = ReviewReasons::of_approval(visit.node(), &approval.id).await?;
-        Ok(Some(Self::new(visit, found.as_slice(), false)))
+        let found = ReviewReasons::of_approval(context.node(), &approval.id).await?;
+        Ok(Some(Self::new(context, found.as_slice(), false)))
     }
 
-    pub(super) fn new(visit: &RequestContext, reviews: &[ReviewReasons], is_history: bool) -> Self {
+    pub(super) fn new(context: &RequestContext, reviews: &[ReviewReasons], is_history: bool) -> Self {
         let marking = HighestMarking::of(reviews.iter().map(|review| review.banner.as_str()));
-        let reviews = reviews.iter().rev().map(|review| Review::new(visit, review, is_history)).collect();
-        Self { words: Words::of(visit.language), is_history, reviews, marking }
+        let reviews = reviews.iter().rev().map(|review| Review::new(context, review, is_history)).collect();
+        Self { words: Words::of(context.language), is_history, reviews, marking }
     }
 }
 
 impl Review {
-    fn new(visit: &RequestContext, review: &ReviewReasons, is_history: bool) -> Self {
-        let words = Words::of(visit.language);
+    fn new(context: &RequestContext, review: &ReviewReasons, is_history: bool) -> Self {
+        let words = Words::of(context.language);
         let address = format!("/approvals/{}", review.approval);
-        let written = Cell::link(visit.language.time(review.write_time), &address);
+        let written = Cell::link(context.language.time(review.write_time), &address);
         let facts = [
-            is_history.then(|| Fact::new(words.written, written.note(visit.colleague(&review.author.to_string())))),
+            is_history.then(|| Fact::new(words.written, written.note(context.colleague(&review.author.to_string())))),
             Some(Fact::new(words.reasons, &review.text)),
             Some(Fact::new(words.marking, Cell::marking(&review.banner))),
         ];
-        let can_erase = !is_history && visit.person.role == Role::Operator;
+        let can_erase = !is_history && context.person.role == Role::Operator;
         let replaced = review.entries.iter().filter(|examined| examined.is_text_replaced && !is_history);
         let replaced = Vec::from_iter(replaced.map(|examined| examined.entry.to_string())).join(", ");
         Self {
@@ -140,43 +140,45 @@ fn facts_of(words: &Words, examined: &ExaminedEntry) -> Vec<Fact> {
 }
 
 /// The form's fields. No tier is chosen in advance, because only the author knows what the text gives away.
-pub(super) fn fields(visit: &RequestContext) -> Vec<Item> {
-    let (language, words) = (visit.language, Words::of(visit.language));
+pub(super) fn fields(context: &RequestContext) -> Vec<Item> {
+    let (language, words) = (context.language, Words::of(context.language));
     let tiers = Tier::ALL.map(|tier| Choice::new(tier.as_str(), language.term("tier", tier.as_str())));
     vec![
-        visit.field(TEXT, words.label).hint(words.hint).rows(8).into(),
-        visit.choices(TIER, words.tier, tiers.into()).hint(words.tier_hint).into(),
+        context.field(TEXT, words.label).hint(words.hint).rows(8).into(),
+        context.choices(TIER, words.tier, tiers.into()).hint(words.tier_hint).into(),
     ]
 }
 
 /// Reads the [`fields`].
-pub(super) fn typed(visit: &RequestContext) -> Result<NewReviewReasons, Problem> {
-    let words = Words::of(visit.language);
-    if visit.typed(TEXT).is_empty() {
+pub(super) fn typed(context: &RequestContext) -> Result<NewReviewReasons, Problem> {
+    let words = Words::of(context.language);
+    if context.typed(TEXT).is_empty() {
         return Err(Problem::field(TEXT, words.write));
     }
-    let tier = visit.typed(TIER).parse().map_err(|_| Problem::field(TIER, words.choose))?;
-    Ok(NewReviewReasons { text: visit.typed(TEXT).to_owned(), tier, compartments: Vec::new() })
+    let tier = context.typed(TIER).parse().map_err(|_| Problem::field(TIER, words.choose))?;
+    Ok(NewReviewReasons { text: context.typed(TEXT).to_owned(), tier, compartments: Vec::new() })
 }
 
-async fn show_erasure(visit: &RequestContext) -> Result<PageContent, Problem> {
-    if visit.person.role != Role::Operator {
+async fn show_erasure(context: &RequestContext) -> Result<PageContent, Problem> {
+    if context.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let id: ApprovalId = visit.parsed_id("id")?;
-    let reasons = ReviewReasons::of_approval(visit.node(), &id).await?.ok_or(Problem::Missing)?;
-    let reason = visit.field("reason", erasure_residue::Words::of(language).reason).hint(words.erase_hint).rows(3);
+    let (language, words) = (context.language, Words::of(context.language));
+    let id: ApprovalId = context.parsed_id("id")?;
+    let reasons = ReviewReasons::of_approval(context.node(), &id).await?.ok_or(Problem::Missing)?;
+    let reason = context.field("reason", erasure_residue::Words::of(language).reason).hint(words.erase_hint).rows(3);
     let confirm = Confirm::new(language, words.erase_sentence, record_page::Words::of(language).request_approval);
     let page = FormPage {
         intro: fill(words.erase_intro, &[id.as_str(), &reasons.entries.len().to_string()]),
-        ask: CompleteForm::new(visit.form(), vec![reason.into()], confirm.warning()),
+        ask: CompleteForm::new(context.form(), vec![reason.into()], confirm.warning()),
     };
-    PageContent::new(words.erase, HighestMarking::of([reasons.banner.as_str()]), &page)?.with_undecided(visit, id).await
+    PageContent::new(words.erase, HighestMarking::of([reasons.banner.as_str()]), &page)?
+        .with_undecided(context, id)
+        .await
 }
 
-async fn send_erasure(visit: &RequestContext) -> Result<Done, Problem> {
-    let id: ApprovalId = visit.parsed_id("id")?;
-    let approval = ReviewReasons::erase(visit.node(), &id, visit.typed("reason").to_owned()).await?;
-    Box::pin(signatures::deferred(visit, format!("/approvals/{}", approval.id), approval, |_| false)).await
+async fn send_erasure(context: &RequestContext) -> Result<Done, Problem> {
+    let id: ApprovalId = context.parsed_id("id")?;
+    let approval = ReviewReasons::erase(context.node(), &id, context.typed("reason").to_owned()).await?;
+    Box::pin(signatures::deferred(context, format!("/approvals/{}", approval.id), approval, |_| false)).await
 }

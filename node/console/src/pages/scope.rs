@@ -63,8 +63,8 @@ pub(super) const PAGES: &[Page] = &[Page {
     path: SCOPE_PATH,
     call: Rpc::named("GapService/ApplyScope"),
     in_navigation: Some(|language| Sections::of(language).scope),
-    show: |visit| Box::pin(show(visit)),
-    send: Some(|visit| Box::pin(send(visit))),
+    show: |context| Box::pin(show(context)),
+    send: Some(|context| Box::pin(send(context))),
 }];
 
 #[derive(Template)]
@@ -78,8 +78,8 @@ struct Show {
     ask: CompleteForm,
 }
 
-async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words, node) = (visit.language, Words::of(visit.language), visit.node());
+async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words, node) = (context.language, Words::of(context.language), context.node());
     // INVARIANT: the version is read first, so a form that lacks the tick of a newer rule is refused.
     let ((scope, version), programmes) = (ScopeVersion::to_change(node).await?, ScopeVersion::programmes(node).await?);
     if programmes.is_empty() {
@@ -87,19 +87,19 @@ async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
             .cautions([words.nothing]));
     }
     let preview = ScopeVersion::preview(node, Some(&scope)).await?;
-    let mut items = ticks(visit, &scope, &programmes);
-    items.push(visit.field("because", words.reason).rows(2).into());
+    let mut items = ticks(context, &scope, &programmes);
+    items.push(context.field("because", words.reason).rows(2).into());
     // After an error the ticks are still those of the version that was shown.
-    let version = visit.typed("replaces").parse().unwrap_or(version);
+    let version = context.typed("replaces").parse().unwrap_or(version);
     let (table, confirm) =
         (other_rules(language, &scope, &preview), Confirm::new(language, words.sentence, words.save));
     let page = Show {
         words,
-        neighbours: neighbours(visit),
+        neighbours: neighbours(context),
         summary: fill(words.summary, &[&preview.in_scope.to_string()]),
         other_rules: fill(words.others, &[&table.rows.len().to_string()]),
         table,
-        ask: CompleteForm::new(visit.form(), items, confirm).hidden("replaces", version.to_string()),
+        ask: CompleteForm::new(context.form(), items, confirm).hidden("replaces", version.to_string()),
     };
     let has_lapsed = ScopeVersion::get(node, 0).await?.scope().is_ok_and(|stored| stored != scope);
     Ok(PageContent::new(Sections::of(language).scope, HighestMarking::default(), &page)?
@@ -107,7 +107,7 @@ async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
 }
 
 /// The programmes, in one group for each authority.
-fn ticks(visit: &RequestContext, scope: &Scope, programmes: &[(Programme, u64)]) -> Vec<Item> {
+fn ticks(context: &RequestContext, scope: &Scope, programmes: &[(Programme, u64)]) -> Vec<Item> {
     let included = BTreeMap::from_iter(scope.whole_programmes().map(|(it, why)| (Scope::programme_key(it), why)));
     let mut groups = BTreeMap::<&str, Vec<Choice>>::new();
     for (programme, subjects) in programmes {
@@ -118,8 +118,8 @@ fn ticks(visit: &RequestContext, scope: &Scope, programmes: &[(Programme, u64)])
         });
     }
     let group = |(number, (authority, choices))| {
-        let legend = if authority == "*" { Words::of(visit.language).any } else { authority };
-        Choices { id: format!("{PROGRAMMES}-{number}"), ..visit.choices(PROGRAMMES, legend, choices).many() }.into()
+        let legend = if authority == "*" { Words::of(context.language).any } else { authority };
+        Choices { id: format!("{PROGRAMMES}-{number}"), ..context.choices(PROGRAMMES, legend, choices).many() }.into()
     };
     groups.into_iter().enumerate().map(group).collect()
 }
@@ -145,13 +145,13 @@ fn other_rules(language: Language, scope: &Scope, preview: &ScopePreview) -> Tab
     Table::new(language, words.by_command, &[words.rule, words.subjects, words.why], rows.collect())
 }
 
-async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    let (words, node) = (Words::of(visit.language), visit.node());
-    let ticked: Result<Vec<Programme>, _> = visit.typed.all(PROGRAMMES).map(serde_json::from_str).collect();
-    let (ticked, replaces) = ticked.ok().zip(visit.typed("replaces").parse().ok()).ok_or(Problem::OldForm)?;
+async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    let (words, node) = (Words::of(context.language), context.node());
+    let ticked: Result<Vec<Programme>, _> = context.typed.all(PROGRAMMES).map(serde_json::from_str).collect();
+    let (ticked, replaces) = ticked.ok().zip(context.typed("replaces").parse().ok()).ok_or(Problem::OldForm)?;
     let (before, _) = ScopeVersion::to_change(node).await?;
     let mut scope = before.clone();
-    scope.select_programmes(&Vec::from_iter(&ticked), visit.typed("because"));
+    scope.select_programmes(&Vec::from_iter(&ticked), context.typed("because"));
     if scope == before {
         return Ok(Done::new(SCOPE_PATH, words.unchanged));
     }

@@ -21,8 +21,8 @@ pub(super) const PAGES: &[Page] = &[Page {
     path: "/screening",
     call: Rpc::named("MatchService/ScreenName"),
     in_navigation: Some(|language| Words::of(language).navigation),
-    show: |visit| Box::pin(async { form(visit).content() }),
-    send: Some(|visit| Box::pin(send(visit))),
+    show: |context| Box::pin(async { form(context).content() }),
+    send: Some(|context| Box::pin(send(context))),
 }];
 
 texts! { struct Words {
@@ -61,49 +61,49 @@ impl ScreeningPage {
     }
 }
 
-fn form(visit: &RequestContext) -> ScreeningPage {
-    let (language, words) = (visit.language, Words::of(visit.language));
+fn form(context: &RequestContext) -> ScreeningPage {
+    let (language, words) = (context.language, Words::of(context.language));
     let kinds = [SubjectKind::Person, SubjectKind::Organization, SubjectKind::Vessel, SubjectKind::Aircraft];
     let kinds = kinds.map(|kind| Choice::new(kind.as_str(), language.term("kind", kind.as_str())));
     let items = vec![
-        visit.field("name", words.name).hint(words.name_hint).into(),
-        Item::Select(visit.choices(
+        context.field("name", words.name).hint(words.name_hint).into(),
+        Item::Select(context.choices(
             "kind",
             words.kind,
             [Choice::new("", words.any)].into_iter().chain(kinds).collect(),
         )),
-        visit.field("birth_date", words.born).hint(words.born_hint).into(),
-        visit.field("countries", words.countries).hint(words.countries_hint).rows(2).into(),
-        visit.field("identifiers", words.numbers).hint(words.numbers_hint).rows(2).into(),
+        context.field("birth_date", words.born).hint(words.born_hint).into(),
+        context.field("countries", words.countries).hint(words.countries_hint).rows(2).into(),
+        context.field("identifiers", words.numbers).hint(words.numbers_hint).rows(2).into(),
     ];
     ScreeningPage {
         words,
         lead: words.intro.to_owned(),
         warnings: Vec::new(),
         tables: Vec::new(),
-        form: visit.form(),
+        form: context.form(),
         items,
     }
 }
 
-async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    let (language, name) = (visit.language, visit.typed("name"));
-    let born = Some(visit.typed("birth_date")).filter(|text| !text.is_empty());
+async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    let (language, name) = (context.language, context.typed("name"));
+    let born = Some(context.typed("birth_date")).filter(|text| !text.is_empty());
     let born = born.map(|text| language.read_dates(&plain_digits(text)));
-    let numbers = visit.typed("identifiers").lines().map(str::trim).filter(|line| !line.is_empty());
+    let numbers = context.typed("identifiers").lines().map(str::trim).filter(|line| !line.is_empty());
     let customer = Customer {
         name: name.to_owned(),
-        kind: visit.typed("kind").parse().ok(),
+        kind: context.typed("kind").parse().ok(),
         birth_dates: Vec::from_iter(born.transpose().map_err(|why| Problem::field("birth_date", why))?),
-        countries: lines::read(language, visit.typed("countries"), &[])
+        countries: lines::read(language, context.typed("countries"), &[])
             .map_err(|why| Problem::field("countries", why))?,
         identifiers: numbers.map(str::to_owned).collect(),
         ..Customer::default()
     };
     // In this order, the page names no list that is newer than the one that was screened.
-    let mut lists = Snapshot::newest(visit.node()).await?;
+    let mut lists = Snapshot::newest(context.node()).await?;
     lists.retain(|list| !list.is_retired());
-    let found = Screening::of(visit.node(), customer).await?;
+    let found = Screening::of(context.node(), customer).await?;
     let page = ScreeningPage {
         lead: fill(Words::of(language).screened, &[name, &language.time(Some(jiff::Timestamp::now()))]),
         warnings: result::warnings(language, &found)
@@ -111,7 +111,7 @@ async fn send(visit: &RequestContext) -> Result<Done, Problem> {
             .chain(result::list_warning(language, &lists))
             .collect(),
         tables: result::hits(language, &found).into_iter().chain([result::lists(language, &lists)]).collect(),
-        ..form(visit)
+        ..form(context)
     };
     Ok(Done::show(page.content()?.status(result::verdict(language, &found))))
 }

@@ -29,8 +29,8 @@ pub(super) const PAGES: &[Page] = &[Page {
     path: PATH,
     call: Rpc::named("NodeService/GetNodeStatus"),
     in_navigation: None,
-    show: |visit| Box::pin(std::future::ready(show(visit, "", &[], None))),
-    send: Some(|visit| Box::pin(send(visit))),
+    show: |context| Box::pin(std::future::ready(show(context, "", &[], None))),
+    send: Some(|context| Box::pin(send(context))),
 }];
 
 texts! { struct Words {
@@ -94,12 +94,12 @@ struct Explanation {
 }
 
 fn show(
-    visit: &RequestContext,
+    context: &RequestContext,
     typed: &str,
     entries: &[Entry],
     work: Option<&PersonalDataHits>,
 ) -> Result<PageContent, Problem> {
-    let language = visit.language;
+    let language = context.language;
     let words = Words::of(language);
     let holdings = work.map(|work| work.holdings.as_slice()).unwrap_or_default();
     let lead = if entries.is_empty() && holdings.is_empty() { words.nothing } else { words.results };
@@ -115,8 +115,8 @@ fn show(
         all_entries: of_listed_name(typed, entries),
         work: (!rows.is_empty()).then(|| Table::new(language, words.work, &columns, rows)),
         has_more: work.is_some_and(|work| work.total > WORK_MAX as u64),
-        has_list: visit.node().row().voting,
-        can_read_records: can_read_records(visit),
+        has_list: context.node().row().voting,
+        can_read_records: can_read_records(context),
     };
     let banners = holdings.iter().map(|holding| holding.banner.as_str()).filter(|banner| !banner.is_empty());
     let of_ballots = HighestMarking::not_public(holdings.iter().any(|holding| holding.place == Place::Ballot));
@@ -137,41 +137,41 @@ fn row(language: Language, found: &PersonalDataHit) -> Vec<Cell> {
     ]
 }
 
-async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    let typed = visit.typed(FIELD);
+async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    let typed = context.typed(FIELD);
     let id = as_id(typed);
     let found = if let Ok(record) = id.parse() {
-        of_record(visit, record).await?
+        of_record(context, record).await?
     } else if is_approval(&id) && !typed.contains(' ') {
         Some(format!("/approvals/{id}"))
     } else if id.is_empty() {
         None
     } else {
-        return Box::pin(search(visit, typed, &id)).await;
+        return Box::pin(search(context, typed, &id)).await;
     };
     Ok(match found {
         Some(to) => Done::go_on(to),
-        None => Done::show(show(visit, typed, &[], None)?),
+        None => Done::show(show(context, typed, &[], None)?),
     })
 }
 
 /// For a name, or the number of an entry or a ballot.
-async fn search(visit: &RequestContext, typed: &str, id: &str) -> Result<Done, Problem> {
+async fn search(context: &RequestContext, typed: &str, id: &str) -> Result<Done, Problem> {
     let mut entries = Vec::new();
-    if visit.node().row().voting {
-        (entries, _) = entry_search::page(visit, typed, true, entry_search::CHOICES_MAX, "").await?;
-        let numbered = if entries.is_empty() { of_ballot(visit, id).await? } else { of_number(typed, &entries) };
+    if context.node().row().voting {
+        (entries, _) = entry_search::page(context, typed, true, entry_search::CHOICES_MAX, "").await?;
+        let numbered = if entries.is_empty() { of_ballot(context, id).await? } else { of_number(typed, &entries) };
         if let Some(to) = numbered {
             return Ok(Done::go_on(to));
         }
     }
     let mut work = None;
-    if can_read_records(visit) && NameSearch::new(typed).is_some() {
-        work = Some(PersonalDataHits::find_work(visit.node(), typed, WORK_MAX).await?).filter(|work| work.total > 0);
+    if can_read_records(context) && NameSearch::new(typed).is_some() {
+        work = Some(PersonalDataHits::find_work(context.node(), typed, WORK_MAX).await?).filter(|work| work.total > 0);
     }
     Ok(match of_listed_name(typed, &entries) {
         Some(to) if work.is_none() => Done::go_on(to),
-        _ => Done::show(show(visit, typed, &entries, work.as_ref())?),
+        _ => Done::show(show(context, typed, &entries, work.as_ref())?),
     })
 }
 
@@ -186,20 +186,20 @@ fn is_approval(id: &str) -> bool {
     id.strip_prefix("A-").is_some_and(|rest| rest.len() == APPROVAL_DIGITS && !rest.contains(['-', 'I', 'L', 'O', 'U']))
 }
 
-fn can_read_records(visit: &RequestContext) -> bool {
-    matches!(visit.person.role, Role::Operator | Role::Approver)
+fn can_read_records(context: &RequestContext) -> bool {
+    matches!(context.person.role, Role::Operator | Role::Approver)
 }
 
 /// The page of a record answers alike for one that is hidden and one that does not exist.
-async fn of_record(visit: &RequestContext, id: RecordId) -> Result<Option<String>, Problem> {
-    if !can_read_records(visit) {
+async fn of_record(context: &RequestContext, id: RecordId) -> Result<Option<String>, Problem> {
+    if !can_read_records(context) {
         let question = address("/audit/record", [("record", id.to_string().as_str())]);
-        return Ok((visit.person.role == Role::Auditor).then_some(question));
+        return Ok((context.person.role == Role::Auditor).then_some(question));
     }
     if let Some(to) = address_of(id) {
         return Ok(Some(to));
     }
-    let titles = Titles::get(visit.node(), [id]).await?;
+    let titles = Titles::get(context.node(), [id]).await?;
     Ok(titles.of(id).and_then(|found| match found.title.code.as_ref()? {
         Title::Opinion { proposal, .. } => Some(format!("/cases/{proposal}#questions")),
         Title::DelistingRequest { .. } => Some(format!("/requests/{id}")),
@@ -225,12 +225,12 @@ fn of_listed_name(typed: &str, found: &[Entry]) -> Option<String> {
     is_listed.then(|| address("/list", [("all", "yes"), (Search::NAME, typed)]))
 }
 
-async fn of_ballot(visit: &RequestContext, digits: &str) -> Result<Option<String>, Problem> {
+async fn of_ballot(context: &RequestContext, digits: &str) -> Result<Option<String>, Problem> {
     let is_id = digits.len() >= BALLOT_DIGITS_MIN && digits.bytes().all(|digit| digit.is_ascii_hexdigit());
-    if !is_id || !can_read_records(visit) {
+    if !is_id || !can_read_records(context) {
         return Ok(None);
     }
-    match Ballot::find(visit.node(), &digits.to_ascii_lowercase()).await {
+    match Ballot::find(context.node(), &digits.to_ascii_lowercase()).await {
         Ok(ballot) => Ok(Some(format!("/ballots/{}", ballot.id))),
         Err(BallotError::Call(error)) if matches!(error.reason(), Some(Reason::NotFound | Reason::FieldInvalid)) => {
             Ok(None)

@@ -27,29 +27,29 @@ pub(super) const PAGES: &[Page] = &[
         path: "/staff",
         call: Rpc::named("PolicyService/GetPeople"),
         in_navigation: Some(|language| Words::of(language).title),
-        show: |visit| Box::pin(list(visit)),
+        show: |context| Box::pin(list(context)),
         send: None,
     },
     Page {
         path: pins::PATH,
         call: Rpc::named("PolicyService/GetPins"),
         in_navigation: None,
-        show: |visit| Box::pin(pins::show(visit)),
-        send: Some(|visit| Box::pin(pins::send(visit))),
+        show: |context| Box::pin(pins::show(context)),
+        send: Some(|context| Box::pin(pins::send(context))),
     },
     Page {
         path: "/staff/person",
         call: APPLY,
         in_navigation: None,
-        show: |visit| Box::pin(person::show(visit)),
-        send: Some(|visit| Box::pin(person::send(visit))),
+        show: |context| Box::pin(person::show(context)),
+        send: Some(|context| Box::pin(person::send(context))),
     },
     Page {
         path: "/staff/default",
         call: APPLY,
         in_navigation: None,
-        show: |visit| Box::pin(clearance::show_default(visit)),
-        send: Some(|visit| Box::pin(clearance::send_default(visit))),
+        show: |context| Box::pin(clearance::show_default(context)),
+        send: Some(|context| Box::pin(clearance::send_default(context))),
     },
 ];
 
@@ -81,10 +81,10 @@ struct List {
     last_change: Vec<Fact>,
 }
 
-async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let StaffTable { people, applied } = StaffTable::get(visit).await?;
-    let may_change = visit.person.role == Role::Policy;
+async fn list(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let StaffTable { people, applied } = StaffTable::get(context).await?;
+    let may_change = context.person.role == Role::Policy;
     let row = |(name, person): (&String, &Person)| -> Vec<Cell> {
         let shown = person.display_name.as_ref().unwrap_or(name);
         let to = if may_change { address("/staff/person", [("name", name.as_str())]) } else { String::new() };
@@ -95,16 +95,17 @@ async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
         ]
     };
     let columns = [words.name, words.clearance, words.titles];
-    let listing = visit.listing(Table::new(language, words.people, &columns, people.people.iter().map(row).collect()));
+    let listing =
+        context.listing(Table::new(language, words.people, &columns, people.people.iter().map(row).collect()));
     let default =
         vec![Fact::new(words.clearance, clearance::cell(language, people.default.tier, &people.default.compartments))];
     let last_change = applied.map_or_else(Vec::new, |applied| {
         vec![
             Fact::new(words.last, language.time(applied.apply_time)),
-            Fact::new(words.author, visit.colleague(&applied.author.to_string())),
-            Fact::new(words.approver, visit.colleague(&applied.approver.to_string())),
+            Fact::new(words.author, context.colleague(&applied.author.to_string())),
+            Fact::new(words.approver, context.colleague(&applied.approver.to_string())),
         ]
     });
     let page = List { words, may_change, listing, default, last_change };
-    PageContent::new(words.title, HighestMarking::default(), &page)?.with_undecided(visit, "people").await
+    PageContent::new(words.title, HighestMarking::default(), &page)?.with_undecided(context, "people").await
 }

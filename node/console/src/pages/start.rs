@@ -21,7 +21,7 @@ pub(super) const PAGES: &[Page] = &[Page {
     path: "/",
     call: Rpc::named("NodeService/GetNodeStatus"),
     in_navigation: Some(|language| Words::of(language).navigation),
-    show: |visit| Box::pin(show(visit)),
+    show: |context| Box::pin(show(context)),
     send: None,
 }];
 
@@ -52,13 +52,13 @@ struct Start {
     warnings: Vec<String>,
 }
 
-async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
+async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
     let (status, news, asked, found) = join4(
-        NodeStatus::get(visit.node()),
-        Box::pin(Headlines::latest(visit)),
-        Box::pin(PendingRequests::of_person(visit)),
-        Box::pin(tasks::read(visit, &TaskFilter::default())),
+        NodeStatus::get(context.node()),
+        Box::pin(Headlines::latest(context)),
+        Box::pin(PendingRequests::of_person(context)),
+        Box::pin(tasks::read(context, &TaskFilter::default())),
     )
     .await;
     let (status, mut problems) = (status?, Vec::new());
@@ -71,25 +71,28 @@ async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
         None
     });
     problems.dedup();
-    let tasks = TaskTable::of(visit, found.as_ref(), false).await;
+    let tasks = TaskTable::of(context, found.as_ref(), false).await;
     let waiting = tasks.table.rows.len();
     let marking = tasks.marking.and(&asked.marking());
     let marking = news.iter().fold(marking, |marking, news| marking.and(&news.marking));
-    let asked = asked.table(visit).await;
+    let asked = asked.table(context).await;
     let warnings = |about_pins: bool| {
         let all = status.warnings.iter();
         let wanted = all.filter(|it| matches!(it.message.code, Some(Warning::PinsUnconfirmed { .. })) == about_pins);
         wanted.map(|warning| node_warning::sentence(language, warning)).collect()
     };
-    let unconfirmed = Unconfirmed::of(visit, &status);
+    let unconfirmed = Unconfirmed::of(context, &status);
     let page = Start {
         words,
         tasks,
         asked,
         news,
-        certificate: visit.node().ending().map(|it| fill(words.certificate, &[&language.end(Some(it.ends.to_jiff()))])),
+        certificate: context
+            .node()
+            .ending()
+            .map(|it| fill(words.certificate, &[&language.end(Some(it.ends.to_jiff()))])),
         problems,
-        to_confirm: unconfirmed.link(visit).map(|link| (unconfirmed.sentences.join(" "), link)),
+        to_confirm: unconfirmed.link(context).map(|link| (unconfirmed.sentences.join(" "), link)),
         pins: warnings(true),
         warnings: warnings(false),
     };

@@ -25,8 +25,8 @@ pub(super) const PAGES: &[Page] = &[Page {
     path: "/tasks",
     call: Rpc::named("TaskService/ListTasks"),
     in_navigation: None,
-    show: |visit| Box::pin(show(visit)),
-    send: Some(|visit| Box::pin(tick::send(visit))),
+    show: |context| Box::pin(show(context)),
+    send: Some(|context| Box::pin(tick::send(context))),
 }];
 
 texts! { pub(super) struct Words {
@@ -84,17 +84,17 @@ pub(super) struct TaskTable {
 
 impl TaskTable {
     /// `in_form`, a task that can be ticked off has a checkbox; otherwise it has a button that leads to that form.
-    pub(super) async fn of(visit: &RequestContext, found: Result<&Tasks, &Problem>, in_form: bool) -> Self {
-        let (language, words) = (visit.language, Words::of(visit.language));
+    pub(super) async fn of(context: &RequestContext, found: Result<&Tasks, &Problem>, in_form: bool) -> Self {
+        let (language, words) = (context.language, Words::of(context.language));
         let known = found.ok();
         let tasks = known.map_or(&[][..], |known| &known.tasks);
-        let sentences = sentence::of_all(visit, tasks).await;
+        let sentences = sentence::of_all(context, tasks).await;
         let has_ticks = tasks.iter().any(|task| task.ticked_by.is_some() || (!in_form && task.tick().is_some()));
         let rows = tasks.iter().zip(sentences).map(|(task, sentence)| {
             let link = Cell::link(sentence.text, sentence.to).note(sentence.note);
             let (link, done) = match task.tick() {
                 Some(_) if in_form => {
-                    let by = tick::by_whom(visit, task).unwrap_or_default();
+                    let by = tick::by_whom(context, task).unwrap_or_default();
                     (link.tick(tick::IDS, &task.about, tasks.len() == 1), by.into())
                 }
                 Some(tick) => (link, tick::button(language, tick, (task.count == 1).then_some(task.about.as_str()))),
@@ -133,8 +133,8 @@ fn is_on_ballot(task: &Task) -> bool {
 }
 
 /// The first page of the tasks that a filter selects.
-pub(super) async fn read(visit: &RequestContext, filter: &TaskFilter) -> Result<Tasks, Problem> {
-    Ok(Tasks::list(visit.node(), filter, PAGE_SIZE, "").await?)
+pub(super) async fn read(context: &RequestContext, filter: &TaskFilter) -> Result<Tasks, Problem> {
+    Ok(Tasks::list(context.node(), filter, PAGE_SIZE, "").await?)
 }
 
 /// Why tasks may be missing, in sentences. Empty if none is.
@@ -192,24 +192,24 @@ struct List {
 }
 
 /// Shows the person's tasks, or with the parameter `kind` the items that one task stands for.
-async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let words = Words::of(visit.language);
-    let (kind, about) = (visit.query_value("kind"), Some(visit.query_value("about")).filter(|id| !id.is_empty()));
+async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let words = Words::of(context.language);
+    let (kind, about) = (context.query_value("kind"), Some(context.query_value("about")).filter(|id| !id.is_empty()));
     let can_tick = Tick::ALL.iter().any(|tick| tick.task_word() == kind);
-    let ticked = can_tick && !visit.query_value(tick::TICKED).is_empty();
+    let ticked = can_tick && !context.query_value(tick::TICKED).is_empty();
     let ids = about.map(str::to_owned).into_iter().collect();
     let filter = TaskFilter { kind: kind.to_owned(), about: ids, case: None, ticked, wait: true };
-    let found = Tasks::list(visit.node(), &filter, PAGE_SIZE, visit.query_value(NextPage::TOKEN)).await?;
-    let mut tasks = TaskTable { more: String::new(), ..TaskTable::of(visit, Ok(&found), can_tick).await };
-    if tasks.notices.is_empty() && !visit.query.is_empty() {
+    let found = Tasks::list(context.node(), &filter, PAGE_SIZE, context.query_value(NextPage::TOKEN)).await?;
+    let mut tasks = TaskTable { more: String::new(), ..TaskTable::of(context, Ok(&found), can_tick).await };
+    if tasks.notices.is_empty() && !context.query.is_empty() {
         tasks.nothing = words.none_of_kind;
     }
     let marking = tasks.marking.clone();
     let to_ticked = [("kind", kind), (tick::TICKED, "yes")].into_iter().chain(about.map(|id| ("about", id)));
     let page = List {
         tasks,
-        ask: tick::form(visit, &found.tasks).filter(|_| can_tick),
-        next_page: visit.next_page(&found.next_page_token),
+        ask: tick::form(context, &found.tasks).filter(|_| can_tick),
+        next_page: context.next_page(&found.next_page_token),
         other: (can_tick && !ticked).then(|| Cell::link(words.show_ticked, address("/tasks", to_ticked))),
     };
     PageContent::new(if ticked { words.ticked } else { words.title }, marking, &page)

@@ -30,16 +30,16 @@ pub(crate) fn end_cell(language: Language, end: &End) -> Cell {
 }
 
 /// Puts the present name into each link that has only a number. A name that the text itself has stays, because it will be published.
-pub(crate) async fn name_links(visit: &RequestContext, cases: Vec<&mut Case>) -> Result<(), Problem> {
+pub(crate) async fn name_links(context: &RequestContext, cases: Vec<&mut Case>) -> Result<(), Problem> {
     let number = |link: &Link| link.number().filter(|_| !link.has_name());
     let numbers = cases.iter().flat_map(|case| &case.links).filter_map(number).collect();
-    let ends = Box::pin(Entry::ends(visit.node(), numbers)).await?;
+    let ends = Box::pin(Entry::ends(context.node(), numbers)).await?;
     for Case { words, subject, links, .. } in cases {
         let cells = subject.iter_mut().filter(|fact| fact.label == words.link).flat_map(|fact| &mut fact.values);
         for (cell, link) in cells.zip(links.iter()) {
             if let Some(end) = number(link).and_then(|number| ends.get(&number)) {
-                let relation = dated(visit.language, &Relation::of(link.relation.as_str()), link.period());
-                *cell = end_cell(visit.language, end);
+                let relation = dated(context.language, &Relation::of(link.relation.as_str()), link.period());
+                *cell = end_cell(context.language, end);
                 cell.text = fill(words.labelled, &[&relation, &end.name]);
             }
         }

@@ -11,12 +11,12 @@ use crate::server::request_context::RequestContext;
 
 /// The translations of a text that an earlier text of the entry had beside another statement.
 pub(crate) async fn outdated<'a>(
-    visit: &RequestContext,
+    context: &RequestContext,
     part: &'a PublicPart,
     entry: Option<&EntryId>,
 ) -> Result<Vec<&'a Translation>, Problem> {
     let Some(entry) = entry.filter(|_| !part.translations.is_empty()) else { return Ok(Vec::new()) };
-    let history = Box::pin(publications(visit, entry)).await?;
+    let history = Box::pin(publications(context, entry)).await?;
     let texts = history.iter().rev().filter(|leaf| leaf.sets_text()).filter_map(|leaf| leaf.public_part());
     let warnings = part.outdated_translations(&Vec::from_iter(texts));
     let is_outdated = |translation: &&Translation| {
@@ -27,16 +27,16 @@ pub(crate) async fn outdated<'a>(
 
 /// Marks the outdated translations in their labels. The cases are texts of this entry, or would amend it.
 pub(crate) async fn mark_outdated(
-    visit: &RequestContext,
+    context: &RequestContext,
     cases: Vec<&mut Case>,
     entry: Option<&EntryId>,
 ) -> Result<(), Problem> {
     for Case { translated, reasons, .. } in cases {
         let Some(part) = translated else { continue };
-        for translation in outdated(visit, part, entry).await? {
-            let usual = translation_label(visit.language, translation, false);
+        for translation in outdated(context, part, entry).await? {
+            let usual = translation_label(context.language, translation, false);
             for fact in reasons.iter_mut().filter(|fact| fact.label == usual) {
-                fact.label = translation_label(visit.language, translation, true);
+                fact.label = translation_label(context.language, translation, true);
             }
         }
     }

@@ -70,35 +70,35 @@ async fn send_and_show(
         Ok(node) => node,
         Err(problem) => return frame.problem(&problem, asked.form.as_ref()),
     };
-    let mut visit = visit(shared, asked, session, person, node, ids);
+    let mut context = context(shared, asked, session, person, node, ids);
     // The page is of use without them, too.
-    visit.display_names = Box::pin(DisplayNames::get(visit.node())).await.unwrap_or_default();
-    frame.name_person(&visit);
+    context.display_names = Box::pin(DisplayNames::get(context.node())).await.unwrap_or_default();
+    frame.name_person(&context);
     if is_sent {
         let sent = match page.send {
             // After a new sign-in, the person sees the text again before it is sent.
-            Some(_) if !visit.is_own_form() => Err(Problem::OldForm),
-            Some(send) => send(&visit).await,
+            Some(_) if !context.is_own_form() => Err(Problem::OldForm),
+            Some(send) => send(&context).await,
             None => Err(Problem::Missing),
         };
         match sent {
             Ok(done) => {
                 if !done.message.is_empty() {
-                    visit.shared.sign_in.set_result(&visit.session.id, done.message, done.marking);
+                    context.shared.sign_in.set_result(&context.session.id, done.message, done.marking);
                 }
                 return match done.page.map(|page| *page) {
                     Some(PageContent { file: Some(file), .. }) => saved(file),
-                    Some(shown) => Box::pin(frame.page(shown, &visit)).await,
+                    Some(shown) => Box::pin(frame.page(shown, &context)).await,
                     None => Redirect::to(&done.to).into_response(),
                 };
             }
             Err(problem) => {
-                refused_page::record(&visit, page.path, &problem).await;
-                visit.problem = Some(problem);
+                refused_page::record(&context, page.path, &problem).await;
+                context.problem = Some(problem);
             }
         }
     }
-    show(page, visit, frame).await
+    show(page, context, frame).await
 }
 
 /// The session and the person. `None` if no person of the demonstration was chosen yet.
@@ -120,7 +120,7 @@ async fn connection(shared: &ConsoleState, asked: &CheckedRequest, person: &Pers
     Ok(node)
 }
 
-fn visit(
+fn context(
     shared: Arc<ConsoleState>,
     asked: CheckedRequest,
     session: Session,
@@ -151,28 +151,28 @@ fn visit(
     }
 }
 
-async fn show(page: &'static Page, visit: RequestContext, frame: Frame) -> Response {
-    let shown = match (page.show)(&visit).await {
+async fn show(page: &'static Page, context: RequestContext, frame: Frame) -> Response {
+    let shown = match (page.show)(&context).await {
         // Without a call to the node, other roles are refused here, as the node would.
-        Ok(_) | Err(Problem::Missing) if !page.call.roles.contains(&visit.person.role) => Err(Problem::OtherRole),
+        Ok(_) | Err(Problem::Missing) if !page.call.roles.contains(&context.person.role) => Err(Problem::OtherRole),
         // The id in the address has the wrong form.
-        Err(problem) if matches!(problem.fields(visit.language).as_slice(), [("id", _)]) => Err(Problem::Missing),
+        Err(problem) if matches!(problem.fields(context.language).as_slice(), [("id", _)]) => Err(Problem::Missing),
         shown => shown,
     };
     if let Err(Problem::Call(comity_client::CallError::Unreachable(_))) = &shown {
-        visit.shared.connections.forget(&visit.person).await;
+        context.shared.connections.forget(&context.person).await;
     }
     match shown {
         Ok(PageContent { file: Some(file), .. }) => saved(file),
-        Ok(shown) => frame.page(shown, &visit).await,
+        Ok(shown) => frame.page(shown, &context).await,
         Err(problem) => {
             // The refusal of a form was recorded already.
-            if !matches!(visit.problem, Some(Problem::OtherRole | Problem::Missing | Problem::OldForm)) {
-                refused_page::record(&visit, page.path, &problem).await;
+            if !matches!(context.problem, Some(Problem::OtherRole | Problem::Missing | Problem::OldForm)) {
+                refused_page::record(&context, page.path, &problem).await;
             }
-            let typed = Some(&visit.typed).filter(|typed| !typed.is_empty());
+            let typed = Some(&context.typed).filter(|typed| !typed.is_empty());
             // That the form may have taken effect matters more than why its page cannot be shown again.
-            let of_form = visit.problem.as_ref().filter(|sent| typed.is_none() || sent.may_have_taken_effect());
+            let of_form = context.problem.as_ref().filter(|sent| typed.is_none() || sent.may_have_taken_effect());
             frame.problem(of_form.unwrap_or(&problem), typed)
         }
     }

@@ -6,7 +6,7 @@ use crate::messages::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 /// `page` is the pattern of the address.
-pub(crate) async fn record(visit: &RequestContext, page: &str, problem: &Problem) {
+pub(crate) async fn record(context: &RequestContext, page: &str, problem: &Problem) {
     let refusal = match problem {
         Problem::OtherRole => PageRefusal::OtherRole,
         Problem::Missing => PageRefusal::NotFound,
@@ -14,5 +14,5 @@ pub(crate) async fn record(visit: &RequestContext, page: &str, problem: &Problem
         _ => return,
     };
     // The page is refused in any case, also if the node cannot be told.
-    let _ = Box::pin(refusal.report(visit.node(), page, visit.ids.values().cloned().collect())).await;
+    let _ = Box::pin(refusal.report(context.node(), page, context.ids.values().cloned().collect())).await;
 }

@@ -59,18 +59,18 @@ enum Fault {
 struct Answers(Option<Fault>);
 
 impl Answers {
-    fn situation(self, world: &World) -> DeliveryInputs {
-        let mut situation = world.situation();
-        situation.pauses.by_restore &= self.0 != Some(Fault::RestoreIgnored);
-        situation
+    fn inputs(self, world: &World) -> DeliveryInputs {
+        let mut inputs = world.inputs();
+        inputs.pauses.by_restore &= self.0 != Some(Fault::RestoreIgnored);
+        inputs
     }
 
     /// Whether this event comes with a warning that it ends the party's lost version.
     fn tells_of_last_copy(self, world: &World, event: Event, preview: &Comparison) -> bool {
-        let situation = self.situation(world);
+        let inputs = self.inputs(world);
         match event {
             Event::Share | Event::Grant | Event::TakeBack | Event::Withdraw => {
-                situation.keeps_last_copy(world.delivery(&situation))
+                inputs.keeps_last_copy(world.delivery(&inputs))
             }
             Event::Policy { is_hidden: false, .. } => {
                 preview.ends_last_copy && self.0 != Some(Fault::PolicyNamesNoLastCopy)
@@ -89,22 +89,22 @@ impl Answers {
     }
 
     fn says_shared_with(self, world: &World) -> bool {
-        let situation = self.situation(world);
-        situation.cause_of(world.delivery(&situation)).is_none()
+        let inputs = self.inputs(world);
+        inputs.cause_of(world.delivery(&inputs)).is_none()
     }
 
     fn preview(self, world: &World, new: Policy) -> Comparison {
-        let situation = self.situation(world);
+        let inputs = self.inputs(world);
         let steps = world.steps(new);
         match self.0 {
-            Some(Fault::LossAtOnce) => compare(&situation.as_if_active(), &steps),
-            Some(Fault::OnlyNow) => compare(&situation, &steps[..1]),
-            _ => compare(&situation, &steps),
+            Some(Fault::LossAtOnce) => compare(&inputs.as_if_active(), &steps),
+            Some(Fault::OnlyNow) => compare(&inputs, &steps[..1]),
+            _ => compare(&inputs, &steps),
         }
     }
 
     fn preview_of_share(self, world: &World, terms: Terms) -> Comparison {
-        let shared = self.situation(world).shared_on(terms.share());
+        let shared = self.inputs(world).shared_on(terms.share());
         let permissions = world.permissions();
         let times = if self.0 == Some(Fault::ShareOnlyNow) { 1 } else { permissions.len() };
         Comparison { changes: gains_by_share(&shared, &permissions[..times]), ..Comparison::default() }

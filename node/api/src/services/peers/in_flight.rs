@@ -31,7 +31,7 @@ struct InFlightPage {
     page: SentPage,
     bytes: usize,
     /// The bytes without a receipt when it was sent, with its own.
-    underway: usize,
+    in_flight: usize,
     sent_at: Instant,
 }
 
@@ -74,15 +74,15 @@ impl InFlightPages {
 
     pub(super) fn add(&self, page: SentPage, bytes: usize) {
         let mut state = self.state();
-        let underway = state.bytes() + bytes;
-        state.pages.push_back(InFlightPage { page, bytes, underway, sent_at: Instant::now() });
+        let in_flight = state.bytes() + bytes;
+        state.pages.push_back(InFlightPage { page, bytes, in_flight, sent_at: Instant::now() });
     }
 
     /// Until when the oldest page waits for its receipt.
     pub(super) fn overdue(&self) -> Option<Instant> {
         let state = self.state();
         let oldest = state.pages.front()?;
-        let on_the_line = state.window.map_or(Duration::ZERO, |_| time_to_carry(oldest.underway));
+        let on_the_line = state.window.map_or(Duration::ZERO, |_| time_to_carry(oldest.in_flight));
         Some(oldest.sent_at + on_the_line + self.receipt_timeout)
     }
 
@@ -91,7 +91,7 @@ impl InFlightPages {
         let mut state = self.state();
         while let Some(arrived) = state.pages.pop_front_if(|it| it.page.last_number <= last) {
             if let Some(window) = &mut state.window {
-                window.answered(arrived.underway, arrived.sent_at.elapsed());
+                window.answered(arrived.in_flight, arrived.sent_at.elapsed());
             }
         }
         self.receipted.notify_one();
@@ -105,11 +105,11 @@ mod tests {
     use super::*;
 
     /// Sends full pages while there is room. Returns how many.
-    fn fill(underway: &InFlightPages) -> u64 {
+    fn fill(in_flight: &InFlightPages) -> u64 {
         let mut count = 0;
-        while underway.has_room(None) {
+        while in_flight.has_room(None) {
             count += 1;
-            underway.add(SentPage { last_number: count, root: Hex32([0; 32]) }, underway.page_bytes().min(1 << 20));
+            in_flight.add(SentPage { last_number: count, root: Hex32([0; 32]) }, in_flight.page_bytes().min(1 << 20));
         }
         count
     }
@@ -117,12 +117,12 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn pages_grow_only_if_their_receipts_come_quickly() {
         for (receipt_ms, page_bytes) in [(10, 16_384), (2_000, 4_096)] {
-            let underway = InFlightPages::new(true, Duration::from_secs(60));
-            let last = fill(&underway);
+            let in_flight = InFlightPages::new(true, Duration::from_secs(60));
+            let last = fill(&in_flight);
             tokio::time::advance(Duration::from_millis(receipt_ms)).await;
-            underway.arrived(last);
-            assert!(underway.is_empty());
-            assert_eq!((last, underway.page_bytes()), (4, page_bytes));
+            in_flight.arrived(last);
+            assert!(in_flight.is_empty());
+            assert_eq!((last, in_flight.page_bytes()), (4, page_bytes));
         }
     }
 

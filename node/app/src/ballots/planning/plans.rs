@@ -50,7 +50,7 @@ impl BallotPlanner {
         Ok(ApprovalRequest::new(author, action, summary, None))
     }
 
-    pub(crate) async fn plan(&self, occasion: PlanContext<'_>, action: &CommandAction) -> PlanResult<CommandPlan> {
+    pub(crate) async fn plan(&self, context: PlanContext<'_>, action: &CommandAction) -> PlanResult<CommandPlan> {
         let mut row = None;
         let mut views = None;
         if let CommandAction::Table { proposal, .. } = action {
@@ -58,10 +58,10 @@ impl BallotPlanner {
             views = self.store.outbox().views(&[*proposal]).await.map_err(InternalError::Store)?.remove(proposal);
         }
         let draft = Draft { row: row.as_ref(), views: views.as_ref() };
-        if occasion.is_open() {
+        if context.is_open() {
             let plan = self.plan_open(action, draft).await?;
             if let (CommandPlan::Submit(_), Some(row)) = (&plan, &row) {
-                row.expect_no_tabling(occasion.approval().map(|approval| approval.id.as_str()))?;
+                row.expect_no_tabling(context.approval().map(|approval| approval.id.as_str()))?;
             }
             return Ok(plan);
         }

@@ -61,10 +61,10 @@ impl RecordSharing {
             version: fresh::version()?,
             salts: [fresh::salt()?, fresh::salt()?],
         };
-        let occasion = PlanContext::Request(author);
-        let plan = self.plan_correction(occasion, &correction).await?;
+        let context = PlanContext::Request(author);
+        let plan = self.plan_correction(context, &correction).await?;
         if correction.parties.is_empty() {
-            return self.commit(occasion, plan).await.map(|()| None);
+            return self.commit(context, plan).await.map(|()| None);
         }
         // INVARIANT: a party gets only versions on which two people decided.
         let summary = format!("correct {id}, {}, and keep its shares", document.marking());
@@ -78,29 +78,29 @@ impl RecordSharing {
 
     pub(crate) async fn plan_correction(
         &self,
-        occasion: PlanContext<'_>,
+        context: PlanContext<'_>,
         correction: &Correction,
     ) -> PlanResult<RecordPlan> {
         let Correction { record, replaces, version, salts, .. } = *correction;
         let row = self.stored_row(record).await?;
         if self.store.records().version(record, version).await.map_err(InternalError::Store)?.is_some() {
-            if !occasion.is_open() {
+            if !context.is_open() {
                 self.ensure_version_may_leave(&row, version)?;
             }
             return Ok(RecordPlan::Nothing);
         }
         self.ensure_version_may_leave(&row, replaces)?;
-        let document = match occasion.approval() {
+        let document = match context.approval() {
             Some(approval) => waiting_document(approval)?,
             None => document_of(correction)?,
         };
         let document = match document {
             Some(document) => document,
-            None if occasion.is_open() => return Err(AppError::NotFound(record.kind().as_str()).into()),
+            None if context.is_open() => return Err(AppError::NotFound(record.kind().as_str()).into()),
             // It was refused, so nothing is left to plan.
             None => return Ok(RecordPlan::Nothing),
         };
-        let author = occasion.author().clone();
+        let author = context.author().clone();
         let revision = Revision { version, document, author, at: comity_system::now(), salts };
         self.plan_revision(row, revision, &correction.parties).await
     }

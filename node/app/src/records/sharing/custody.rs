@@ -35,10 +35,10 @@ impl RecordSharing {
         let version = fresh::version()?;
         let salts = [fresh::salt()?, fresh::salt()?];
         let parties = holders(&row);
-        let occasion = PlanContext::Request(author);
-        let plan = self.plan_handover(occasion, (id, version), &event, &parties, salts).await?;
+        let context = PlanContext::Request(author);
+        let plan = self.plan_handover(context, (id, version), &event, &parties, salts).await?;
         if parties.is_empty() {
-            return self.commit(occasion, plan).await.map(|()| None);
+            return self.commit(context, plan).await.map(|()| None);
         }
         // INVARIANT: a party gets only versions on which two people decided.
         let marking = row.document.marking();
@@ -50,7 +50,7 @@ impl RecordSharing {
     /// The event is added to the present version, so that several handovers can wait at once.
     pub(crate) async fn plan_handover(
         &self,
-        occasion: PlanContext<'_>,
+        context: PlanContext<'_>,
         (record, version): (RecordId, VersionId),
         event: &CustodyEvent,
         parties: &[MemberId],
@@ -58,13 +58,13 @@ impl RecordSharing {
     ) -> PlanResult<RecordPlan> {
         let row = self.stored_row(record).await?;
         let stored = self.store.records();
-        if occasion.is_open() && stored.version(record, version).await.map_err(InternalError::Store)?.is_some() {
+        if context.is_open() && stored.version(record, version).await.map_err(InternalError::Store)?.is_some() {
             return Ok(RecordPlan::Nothing);
         }
         self.cautions.ensure_may_leave(&row).map_err(|error| ActionObstacle::of_changed(record, error))?;
         let document = with_event(&row, event)?;
         let revision =
-            Revision { version, document, author: occasion.author().clone(), at: comity_system::now(), salts };
+            Revision { version, document, author: context.author().clone(), at: comity_system::now(), salts };
         self.plan_revision(row, revision, parties).await
     }
 

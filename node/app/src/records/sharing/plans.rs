@@ -26,7 +26,7 @@ pub(crate) enum RecordPlan {
 impl RecordSharing {
     pub(crate) async fn plan_share(
         &self,
-        occasion: PlanContext<'_>,
+        context: PlanContext<'_>,
         records: &[SharedVersion],
         parties: &[MemberId],
         until: Option<Timestamp>,
@@ -40,7 +40,7 @@ impl RecordSharing {
         for row in self.rows_that_may_leave(&share.records).await? {
             self.ensure_refusal_is_true(row)?;
         }
-        self.ensure_no_later_decision(occasion, &share).await?;
+        self.ensure_no_later_decision(context, &share).await?;
         Ok(RecordPlan::Release { new: Vec::new(), shares: vec![share] })
     }
 
@@ -99,8 +99,8 @@ impl RecordSharing {
     }
 
     /// INVARIANT: an approval that was requested before a share was taken back, or got other terms, does not undo that.
-    pub(crate) async fn ensure_no_later_decision(&self, occasion: PlanContext<'_>, share: &NewShare) -> PlanResult<()> {
-        let Some(approval) = occasion.approval().filter(|_| occasion.is_open()) else { return Ok(()) };
+    pub(crate) async fn ensure_no_later_decision(&self, context: PlanContext<'_>, share: &NewShare) -> PlanResult<()> {
+        let Some(approval) = context.approval().filter(|_| context.is_open()) else { return Ok(()) };
         let later = self.store.records().later_decisions(share, approval.position).await;
         let first = later.map_err(InternalError::Store)?.into_iter().max_by_key(|later| later.kind);
         match first {
@@ -110,18 +110,18 @@ impl RecordSharing {
     }
 
     /// Writes a plan, unless a version or a share that it has read has changed since.
-    pub(crate) async fn commit(&self, occasion: PlanContext<'_>, plan: RecordPlan) -> Result<(), AppError> {
+    pub(crate) async fn commit(&self, context: PlanContext<'_>, plan: RecordPlan) -> Result<(), AppError> {
         match plan {
             RecordPlan::Nothing => {}
             RecordPlan::Release { new, shares } => {
                 // An expulsion that is noted only later would pause these shares, too.
                 self.policies.note_expulsions().await?;
                 let annulled = self.annulled_entries(&shares).await?;
-                let approval = occasion.approval().map(|approval| approval.position);
+                let approval = context.approval().map(|approval| approval.position);
                 self.store.records().create_and_share(new, shares, annulled, approval).await?;
             }
             RecordPlan::Revision { before, revision, kept } => {
-                self.notes.note_dropped_links(occasion.author(), &before, &revision.document).await?;
+                self.notes.note_dropped_links(context.author(), &before, &revision.document).await?;
                 let closed = self.editor.unsuccessful_ballot(&before);
                 self.store.records().revise_for(before.id, before.version, *revision, kept, closed).await?;
             }

@@ -32,12 +32,12 @@ texts! { struct Words {
     see_ballot: "See its deadlines, and each state’s position", "Voir ses échéances, et la position de chaque État";
 } }
 
-pub(super) fn about(visit: &RequestContext, approval: &Approval) -> Vec<Fact> {
-    let language = visit.language;
+pub(super) fn about(context: &RequestContext, approval: &Approval) -> Vec<Fact> {
+    let language = context.language;
     let (words, list) = (Words::of(language), super::words::Words::of(language));
     let mut about = vec![
         Fact::new(list.state, state(language, approval)),
-        Fact::new(list.asked_by, visit.colleague(&approval.author.to_string())),
+        Fact::new(list.asked_by, context.colleague(&approval.author.to_string())),
         Fact::new(list.asked, language.time(approval.create_time)),
     ];
     if approval.state == ApprovalState::Pending {
@@ -61,7 +61,7 @@ pub(super) fn about(visit: &RequestContext, approval: &Approval) -> Vec<Fact> {
         about.push(Fact::new(words.ballot, Cell::link(words.see_ballot, format!("/ballots/{ballot}"))));
     }
     if let Some(decided_by) = &approval.decided_by {
-        about.push(Fact::new(words.decided_by, visit.colleague(&decided_by.to_string())));
+        about.push(Fact::new(words.decided_by, context.colleague(&decided_by.to_string())));
         about.push(Fact::new(words.decided, language.time(approval.decide_time)));
     }
     let label = match approval.state {

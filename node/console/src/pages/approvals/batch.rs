@@ -59,14 +59,15 @@ struct Summary {
     decision: Decision,
 }
 
-pub(super) async fn show(visit: &RequestContext, approval: &Approval) -> Result<PageContent, Problem> {
-    let (language, words, id) = (visit.language, Words::of(visit.language), &approval.id);
-    let (items, title) = (BatchItem::without_texts(visit.node(), id).await?, visit.approval(approval).await);
-    let can_strike = can_strike(visit, approval);
+pub(super) async fn show(context: &RequestContext, approval: &Approval) -> Result<PageContent, Problem> {
+    let (language, words, id) = (context.language, Words::of(context.language), &approval.id);
+    let (items, title) = (BatchItem::without_texts(context.node(), id).await?, context.approval(approval).await);
+    let can_strike = can_strike(context, approval);
     let is_pending = approval.state == ApprovalState::Pending;
-    let measures = Box::pin(MeasureColumns::of(visit, approval)).await?;
-    let names = is_pending.then(|| names::table(visit, id, &items, &items::keep_order(visit, id, &items), &measures));
-    let review = if can_strike { review(visit, approval, &items) } else { Review::default() };
+    let measures = Box::pin(MeasureColumns::of(context, approval)).await?;
+    let names =
+        is_pending.then(|| names::table(context, id, &items, &items::keep_order(context, id, &items), &measures));
+    let review = if can_strike { review(context, approval, &items) } else { Review::default() };
     let open: Vec<&BatchItem> = items.iter().filter(|it| it.is_open() && !review.struck.contains(&it.number)).collect();
     let to_do = if approval.has_lapsed() { 0 } else { open.iter().filter(|item| !item.is_prevented()).count() };
     let of_all = |count: usize| fill(words.of, &[&count.to_string(), &items.len().to_string()]);
@@ -103,34 +104,34 @@ pub(super) async fn show(visit: &RequestContext, approval: &Approval) -> Result<
     };
     let details_json = approval.details_json.as_ref();
     let source = Source { details: None, details_json, to_sign: None, record: None, is_pending: false, cautions: &[] };
-    let reasons = Box::pin(review_reasons::ReviewReasonsPart::of_approval(visit, approval)).await?;
+    let reasons = Box::pin(review_reasons::ReviewReasonsPart::of_approval(context, approval)).await?;
     let marking =
         reasons.iter().fold(HighestMarking::of_approvals([approval]), |all, reasons| all.and(&reasons.marking));
     let page = Summary {
         words,
         reasons,
-        about: about(visit, approval),
+        about: about(context, approval),
         summary,
         links,
-        unknown: approval.has_unknown_details().then(|| ApprovalContent::new(visit, &source, 2)).transpose()?,
+        unknown: approval.has_unknown_details().then(|| ApprovalContent::new(context, &source, 2)).transpose()?,
         names,
         struck: struck_table(language, &items, &review),
-        results: results(visit, approval, &items, &measures),
+        results: results(context, approval, &items, &measures),
         not_opened: if unopened.is_empty() {
             String::new()
         } else {
             fill(words.not_opened, &[&unopened.len().to_string()])
         },
-        decision: Decision::new(visit, approval, &title, offer),
+        decision: Decision::new(context, approval, &title, offer),
     };
     PageContent::new(title, marking, &page)
 }
 
 /// Items that another approver has submitted meanwhile are no longer struck.
-fn review(visit: &RequestContext, approval: &Approval, items: &[BatchItem]) -> Review {
+fn review(context: &RequestContext, approval: &Approval, items: &[BatchItem]) -> Review {
     let waiting: BTreeSet<usize> =
         items.iter().filter(|it| it.state == ItemState::Waiting).map(|it| it.number).collect();
-    visit.review(&approval.id, |review| {
+    context.review(&approval.id, |review| {
         review.struck.retain(|number| waiting.contains(number));
         review.warnings.note(items);
         review.clone()
@@ -159,12 +160,12 @@ fn struck_table(language: Language, items: &[BatchItem], review: &Review) -> Opt
 
 /// `None` as long as no item was approved.
 fn results(
-    visit: &RequestContext,
+    context: &RequestContext,
     approval: &Approval,
     items: &[BatchItem],
     measures: &MeasureColumns,
 ) -> Option<Listing> {
-    let (language, words) = (visit.language, Words::of(visit.language));
+    let (language, words) = (context.language, Words::of(context.language));
     if items.iter().all(|item| item.state == ItemState::Waiting) {
         return None;
     }
@@ -177,5 +178,5 @@ fn results(
     };
     let columns = [&[words.item, words.result], measures.headings.as_slice()].concat();
     let rows = items.into_iter().map(row).collect();
-    Some(visit.listing(Table::new(language, words.results, &columns, rows)))
+    Some(context.listing(Table::new(language, words.results, &columns, rows)))
 }

@@ -17,17 +17,17 @@ texts! { struct Words {
     changed: "Item {} has changed since you read it. Nothing was signed and nothing was done: read it again.", "L’élément {} a changé depuis que vous l’avez lu. Rien n’a été signé ni exécuté : relisez-le.";
 } }
 
-pub(super) async fn approve(visit: &RequestContext, id: &ApprovalId) -> Result<Approval, Problem> {
-    let words = Words::of(visit.language);
-    let approval = Approval::get(visit.node(), id).await?;
-    let is_own = approval.decided_by.as_ref().is_some_and(|person| person.is_same_person(visit.node().caller()));
+pub(super) async fn approve(context: &RequestContext, id: &ApprovalId) -> Result<Approval, Problem> {
+    let words = Words::of(context.language);
+    let approval = Approval::get(context.node(), id).await?;
+    let is_own = approval.decided_by.as_ref().is_some_and(|person| person.is_same_person(context.node().caller()));
     // The form was sent twice.
     if is_own && matches!(approval.state, ApprovalState::Running | ApprovalState::Done | ApprovalState::Failed) {
         return Ok(approval);
     }
-    let review = visit.review(id, |review| review.clone());
+    let review = context.review(id, |review| review.clone());
     // INVARIANT: the items that are struck are those that the page of the decision named.
-    if review.struck_text() != visit.typed("struck") {
+    if review.struck_text() != context.typed("struck") {
         return Err(Problem::field("approve", words.other_strikes));
     }
     if approval.set.as_ref().is_some_and(|set| review.struck.len() + set.struck >= set.items) {
@@ -36,7 +36,7 @@ pub(super) async fn approve(visit: &RequestContext, id: &ApprovalId) -> Result<A
     // INVARIANT: an item that was shown as one that will not be done is not approved once its obstacle is gone, nor
     // one with a warning that came after the page of the decision.
     if approval.state == ApprovalState::Pending && !review.order.is_empty() {
-        let items = BatchItem::without_texts(visit.node(), id).await?;
+        let items = BatchItem::without_texts(context.node(), id).await?;
         let mut possible = items.iter().filter(|item| item.is_open() && !item.is_prevented());
         let has_new_warning =
             |item: &BatchItem| !review.struck.contains(&item.number) && review.warnings.lacks_one_of(item);
@@ -44,29 +44,29 @@ pub(super) async fn approve(visit: &RequestContext, id: &ApprovalId) -> Result<A
             return Err(Problem::field("approve", fill(words.changed, &[&item.number.to_string()])));
         }
     }
-    endings::ensure_as_shown(visit, &approval)?;
-    let signatures = signatures(visit, &approval, &review).await?;
-    Ok(Approval::approve_set(visit.node(), id, visit.typed("etag"), &review.struck, &signatures).await?)
+    endings::ensure_as_shown(context, &approval)?;
+    let signatures = signatures(context, &approval, &review).await?;
+    Ok(Approval::approve_set(context.node(), id, context.typed("etag"), &review.struck, &signatures).await?)
 }
 
 async fn signatures(
-    visit: &RequestContext,
+    context: &RequestContext,
     approval: &Approval,
     review: &Review,
 ) -> Result<Vec<ItemSignature>, Problem> {
     // The node refuses a batch that has ended, or that is not the one that was shown.
     if approval.signatures_needed == 0
         || approval.state != ApprovalState::Pending
-        || approval.etag != visit.typed("etag")
+        || approval.etag != context.typed("etag")
     {
         return Ok(Vec::new());
     }
-    let items = BatchItem::all(visit.node(), &approval.id).await?;
+    let items = BatchItem::all(context.node(), &approval.id).await?;
     // INVARIANT: nothing is signed that differs from what the person was shown.
     let mut signed = items.iter().filter(|item| !review.struck.contains(&item.number));
     if let Some(item) = signed.find(|item| review.was_shown_otherwise(item.number, &item.digest_to_sign())) {
-        return Err(Problem::field("approve", fill(Words::of(visit.language).changed, &[&item.number.to_string()])));
+        return Err(Problem::field("approve", fill(Words::of(context.language).changed, &[&item.number.to_string()])));
     }
-    let to_sign = batch_signatures::check(visit, approval, items, review.struck.clone()).await?;
-    batch_signatures::sign(visit, to_sign).await
+    let to_sign = batch_signatures::check(context, approval, items, review.struck.clone()).await?;
+    batch_signatures::sign(context, to_sign).await
 }

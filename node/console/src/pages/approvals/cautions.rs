@@ -118,21 +118,21 @@ impl PageContent {
 
 /// The open ballot that keeps a motion on an entry from being tabled, as a caution. `annuls` is about that motion.
 pub(in crate::pages) async fn ballot_in_the_way(
-    visit: &RequestContext,
+    context: &RequestContext,
     entry: &EntryId,
     annuls: bool,
 ) -> Result<Option<Caution>, Problem> {
-    let case = CaseOutline::get(visit.node(), &CaseId::Entry(entry.clone())).await?;
+    let case = CaseOutline::get(context.node(), &CaseId::Entry(entry.clone())).await?;
     for open in case.ballots.iter().filter(|it| it.is_open() && it.entry.as_ref() == Some(entry)) {
-        let ballot = Ballot::get(visit.node(), open.id).await?;
-        let motion = Box::new(ballot.tabled(visit.node())?.motion().clone());
+        let ballot = Ballot::get(context.node(), open.id).await?;
+        let motion = Box::new(ballot.tabled(context.node())?.motion().clone());
         let new = Motion::Delist {
             entry: entry.clone(),
             ground: if annuls { Ground::CourtAnnulment } else { Ground::Other },
         };
-        if motion.is_in_way_of(ballot.rules_version, &new, ListStatus::get(visit.node()).await?.rules_version) {
+        if motion.is_in_way_of(ballot.rules_version, &new, ListStatus::get(context.node()).await?.rules_version) {
             let code = Some(CautionCode::OtherBallotOpen { ballot: open.id, proposer: open.proposer, motion });
-            return Ok(cautions(visit.language, &[Coded { code, english: String::new() }]).pop());
+            return Ok(cautions(context.language, &[Coded { code, english: String::new() }]).pop());
         }
     }
     Ok(None)

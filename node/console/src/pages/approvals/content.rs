@@ -101,11 +101,11 @@ pub(super) struct Source<'a> {
 }
 
 impl ApprovalContent {
-    pub(super) fn new(visit: &RequestContext, source: &Source<'_>, level: u8) -> Result<Self, Problem> {
-        let (language, words, details) = (visit.language, Words::of(visit.language), source.details);
+    pub(super) fn new(context: &RequestContext, source: &Source<'_>, level: u8) -> Result<Self, Problem> {
+        let (language, words, details) = (context.language, Words::of(context.language), source.details);
         let text = text_to_show(language, source.to_sign, details)?;
         let not_of_policy = details.filter(|details| !widening::is_policy(details));
-        let staff = details.and_then(|details| details.staff_effects(visit.node().row().ceiling));
+        let staff = details.and_then(|details| details.staff_effects(context.node().row().ceiling));
         // A difference of two tables of people would call a removed entry "nothing".
         let change = not_of_policy.filter(|_| staff.is_none()).and_then(|details| change(language, details));
         let is_text_in_change = change.is_some() && text.is_some() && text == details.and_then(Details::new_text);
@@ -127,7 +127,7 @@ impl ApprovalContent {
             documents: details
                 .iter()
                 .flat_map(|it| &it.records)
-                .filter_map(|record| documents::section(language, visit.node().member(), sent, record))
+                .filter_map(|record| documents::section(language, context.node().member(), sent, record))
                 .collect(),
             reaches: not_of_policy
                 .and_then(|details| reaches(language, details, &proposals))

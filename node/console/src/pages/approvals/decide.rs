@@ -34,36 +34,37 @@ texts! { struct Words {
 /// The value of the form that withdraws one's own request.
 pub(super) const WITHDRAW: &str = "take_back";
 
-async fn withdraw(visit: &RequestContext) -> Result<Done, Problem> {
-    let approval = Approval::withdraw(visit.node(), &visit.parsed_id("id")?).await?;
-    let words = Words::of(visit.language);
+async fn withdraw(context: &RequestContext) -> Result<Done, Problem> {
+    let approval = Approval::withdraw(context.node(), &context.parsed_id("id")?).await?;
+    let words = Words::of(context.language);
     let text = if approval.late_effect.is_some() { words.stopped } else { words.withdrawn };
-    let message = fill(text, &[&visit.approval(&approval).await]);
+    let message = fill(text, &[&context.approval(&approval).await]);
     Ok(Done::new(format!("/approvals/{}", approval.id), message).marked(&approval.banner))
 }
 
-pub(super) async fn decide(visit: &RequestContext) -> Result<Done, Problem> {
-    let words = Words::of(visit.language);
-    let approve = match visit.typed("approve") {
+pub(super) async fn decide(context: &RequestContext) -> Result<Done, Problem> {
+    let words = Words::of(context.language);
+    let approve = match context.typed("approve") {
         "yes" => true,
         "no" => false,
-        WITHDRAW => return withdraw(visit).await,
+        WITHDRAW => return withdraw(context).await,
         _ => return Err(Problem::field("approve", words.choose)),
     };
-    if !approve && visit.typed("reason").is_empty() {
+    if !approve && context.typed("reason").is_empty() {
         return Err(Problem::field("reason", words.why));
     }
-    let id: ApprovalId = visit.parsed_id("id")?;
+    let id: ApprovalId = context.parsed_id("id")?;
     let approval = match approve {
         // Only the form of a batch has this field.
-        true if visit.typed.raw("struck").is_some() => batch_decision::approve(visit, &id).await?,
+        true if context.typed.raw("struck").is_some() => batch_decision::approve(context, &id).await?,
         true => {
-            if !visit.typed(endings::FIELD).is_empty() {
-                endings::ensure_as_shown(visit, &Approval::get(visit.node(), &id).await?)?;
+            if !context.typed(endings::FIELD).is_empty() {
+                endings::ensure_as_shown(context, &Approval::get(context.node(), &id).await?)?;
             }
-            Approval::approve(visit.node(), &id, visit.typed("etag"), signature(visit, &id).await?.as_ref()).await?
+            Approval::approve(context.node(), &id, context.typed("etag"), signature(context, &id).await?.as_ref())
+                .await?
         }
-        false => Approval::refuse(visit.node(), &id, visit.typed("reason")).await?,
+        false => Approval::refuse(context.node(), &id, context.typed("reason")).await?,
     };
     let outcome = approval.outcome.as_ref().and_then(|outcome| outcome.code.as_ref());
     let has_no_effect = matches!(outcome, Some(Outcome::VoteNotCounted { .. } | Outcome::ShareExpired { .. }));
@@ -87,22 +88,22 @@ pub(super) async fn decide(visit: &RequestContext) -> Result<Done, Problem> {
             (own, words.undecided)
         }
     };
-    let message = fill(text, &[&visit.approval(&approval).await]);
+    let message = fill(text, &[&context.approval(&approval).await]);
     Ok(Done::new(to, message).marked(&approval.banner))
 }
 
 /// The person's signature, if one is required, over exactly what was shown.
-async fn signature(visit: &RequestContext, id: &ApprovalId) -> Result<Option<EnvelopeSignature>, Problem> {
-    if visit.node().signing_key().is_none() {
+async fn signature(context: &RequestContext, id: &ApprovalId) -> Result<Option<EnvelopeSignature>, Problem> {
+    if context.node().signing_key().is_none() {
         return Ok(None);
     }
-    let approval = Approval::get(visit.node(), id).await?;
-    match approval.to_sign(visit.node())? {
+    let approval = Approval::get(context.node(), id).await?;
+    match approval.to_sign(context.node())? {
         // INVARIANT: nothing is signed that differs from what the person was shown.
-        Some(_) if approval.etag != visit.typed("etag") || approval.digest_to_sign() != visit.typed("signs") => {
-            Err(Problem::field("approve", Words::of(visit.language).changed))
+        Some(_) if approval.etag != context.typed("etag") || approval.digest_to_sign() != context.typed("signs") => {
+            Err(Problem::field("approve", Words::of(context.language).changed))
         }
-        Some(to_sign) => signatures::sign(visit, &to_sign).map(Some),
+        Some(to_sign) => signatures::sign(context, &to_sign).map(Some),
         None => Ok(None),
     }
 }

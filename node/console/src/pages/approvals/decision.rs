@@ -82,10 +82,10 @@ fn effect(language: Language, approval: &Approval, offer: &Offer) -> String {
 }
 
 impl Decision {
-    pub(super) fn new(visit: &RequestContext, approval: &Approval, title: &str, offer: Offer) -> Self {
-        let (language, words) = (visit.language, Words::of(visit.language));
+    pub(super) fn new(context: &RequestContext, approval: &Approval, title: &str, offer: Offer) -> Self {
+        let (language, words) = (context.language, Words::of(context.language));
         match approval.state {
-            ApprovalState::Pending | ApprovalState::Expired if approval.is_by(visit.node().caller()) => {
+            ApprovalState::Pending | ApprovalState::Expired if approval.is_by(context.node().caller()) => {
                 let is_correction = approval.act.as_ref().is_some_and(|act| act.kind == ActKind::Correction);
                 let sentence = if approval.may_be_submitted() {
                     words.withdraw_submitted
@@ -97,14 +97,14 @@ impl Decision {
                 let confirm = Confirm::new(language, sentence, words.withdraw_button);
                 Self::Withdraw(
                     words.own,
-                    CompleteForm::new(visit.form(), Vec::new(), confirm).hidden("approve", WITHDRAW),
+                    CompleteForm::new(context.form(), Vec::new(), confirm).hidden("approve", WITHDRAW),
                 )
             }
-            ApprovalState::Pending if visit.person.role != Role::Approver => Self::Nothing,
-            ApprovalState::Pending if offer.signs.is_some() && visit.is_served_by_node() => {
+            ApprovalState::Pending if context.person.role != Role::Approver => Self::Nothing,
+            ApprovalState::Pending if offer.signs.is_some() && context.is_served_by_node() => {
                 Self::Sign(words.sign_elsewhere, "comity console".to_owned())
             }
-            ApprovalState::Pending if offer.signs.is_some() && visit.node().signing_key().is_none() => {
+            ApprovalState::Pending if offer.signs.is_some() && context.node().signing_key().is_none() => {
                 Self::Sign(words.no_key, format!("comity approve yes {}{}", approval.id, offer.options))
             }
             ApprovalState::Pending => {
@@ -125,12 +125,12 @@ impl Decision {
                     sentence = format!("{sentence} {}", fill(words.signs, &[signs]));
                 }
                 let items = vec![
-                    visit.choices("approve", words.decision, choices).into(),
-                    visit.field("reason", words.reason).hint(words.reason_hint).rows(3).into(),
+                    context.choices("approve", words.decision, choices).into(),
+                    context.field("reason", words.reason).hint(words.reason_hint).rows(3).into(),
                 ];
                 let confirm = Confirm::new(language, sentence, words.send);
                 let confirm = if approval.consequences.needs_warning() { confirm.warning() } else { confirm };
-                let form = CompleteForm::new(visit.form(), items, confirm);
+                let form = CompleteForm::new(context.form(), items, confirm);
                 // If the version of the approval has changed, the node refuses.
                 let form = CompleteForm { hidden: offer.shown, ..form }.hidden("etag", &approval.etag);
                 Self::Decide(form.hidden(endings::FIELD, endings::shown(approval)))

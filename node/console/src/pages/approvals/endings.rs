@@ -19,9 +19,9 @@ pub(super) fn shown(approval: &Approval) -> String {
     if is_answer && !approval.consequences.is_empty() { approval.consequences.endings() } else { String::new() }
 }
 
-pub(super) fn ensure_as_shown(visit: &RequestContext, approval: &Approval) -> Result<(), Problem> {
-    if approval.consequences.ends_more_than(visit.typed(FIELD)) {
-        return Err(Problem::field("approve", Words::of(visit.language).changed));
+pub(super) fn ensure_as_shown(context: &RequestContext, approval: &Approval) -> Result<(), Problem> {
+    if approval.consequences.ends_more_than(context.typed(FIELD)) {
+        return Err(Problem::field("approve", Words::of(context.language).changed));
     }
     Ok(())
 }

@@ -83,8 +83,8 @@ fn target(id: &ApprovalId, button: &str) -> String {
     }
 }
 
-pub(super) fn can_strike(visit: &RequestContext, approval: &Approval) -> bool {
-    let is_second_person = visit.person.role == Role::Approver && !approval.is_by(visit.node().caller());
+pub(super) fn can_strike(context: &RequestContext, approval: &Approval) -> bool {
+    let is_second_person = context.person.role == Role::Approver && !approval.is_by(context.node().caller());
     is_second_person && approval.state == ApprovalState::Pending
 }
 
@@ -93,17 +93,17 @@ pub(super) fn has_ended(approval: &Approval) -> bool {
 }
 
 /// The numbers of all items, in the order in which this person reads them.
-async fn order(visit: &RequestContext, id: &ApprovalId) -> Result<Vec<usize>, Problem> {
-    let known = visit.review(id, |review| review.order.clone());
+async fn order(context: &RequestContext, id: &ApprovalId) -> Result<Vec<usize>, Problem> {
+    let known = context.review(id, |review| review.order.clone());
     if !known.is_empty() {
         return Ok(known);
     }
-    Ok(keep_order(visit, id, &BatchItem::without_texts(visit.node(), id).await?))
+    Ok(keep_order(context, id, &BatchItem::without_texts(context.node(), id).await?))
 }
 
 /// The order stays that of the first reading.
-pub(super) fn keep_order(visit: &RequestContext, id: &ApprovalId, all: &[BatchItem]) -> Vec<usize> {
-    visit.review(id, |review| {
+pub(super) fn keep_order(context: &RequestContext, id: &ApprovalId, all: &[BatchItem]) -> Vec<usize> {
+    context.review(id, |review| {
         if review.order.is_empty() {
             review.order = all.iter().map(|item| item.number).collect();
         }
@@ -111,37 +111,39 @@ pub(super) fn keep_order(visit: &RequestContext, id: &ApprovalId, all: &[BatchIt
     })
 }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (words, id) = (Words::of(visit.language), &visit.parsed_id::<ApprovalId>("id")?);
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (words, id) = (Words::of(context.language), &context.parsed_id::<ApprovalId>("id")?);
     // The page's own call comes first, so that the node refuses the roles that may not read items.
-    let order = order(visit, id).await?;
-    let approval = Approval::get(visit.node(), id).await?;
+    let order = order(context, id).await?;
+    let approval = Approval::get(context.node(), id).await?;
     if approval.set.is_none() {
         return Err(Problem::Missing);
     }
     let pages = order.len().div_ceil(PAGE_SIZE);
-    let asked =
-        [visit.typed(NextPage::TOKEN), visit.query_value(NextPage::TOKEN)].into_iter().find_map(|it| it.parse().ok());
+    let asked = [context.typed(NextPage::TOKEN), context.query_value(NextPage::TOKEN)]
+        .into_iter()
+        .find_map(|it| it.parse().ok());
     let page: usize = asked.unwrap_or(1);
     let numbers = page.checked_sub(1).and_then(|index| order.chunks(PAGE_SIZE).nth(index)).ok_or(Problem::Missing)?;
-    let mut items = BatchItem::numbered(visit.node(), id, numbers).await?;
+    let mut items = BatchItem::numbered(context.node(), id, numbers).await?;
     items.sort_by_key(|item| numbers.iter().position(|number| *number == item.number));
 
     // A form that could not be accepted is shown again with its ticks.
-    let is_repeated = !visit.typed.is_empty();
-    let struck = if is_repeated { typed(visit, "strike") } else { visit.review(id, |review| review.struck.clone()) };
+    let is_repeated = !context.typed.is_empty();
+    let struck =
+        if is_repeated { typed(context, "strike") } else { context.review(id, |review| review.struck.clone()) };
     let mut texts: Vec<ItemText> =
-        items.iter().map(|item| text(visit, &approval, item, &struck)).collect::<Result<_, _>>()?;
-    name_links(visit, texts.iter_mut().flat_map(|text| &mut text.content.cases).collect()).await?;
+        items.iter().map(|item| text(context, &approval, item, &struck)).collect::<Result<_, _>>()?;
+    name_links(context, texts.iter_mut().flat_map(|text| &mut text.content.cases).collect()).await?;
     for (text, item) in texts.iter_mut().zip(&items) {
         let entry = item.details.as_ref().and_then(entry_of);
-        translations::mark_outdated(visit, Vec::from_iter(&mut text.content.cases), entry.as_ref()).await?;
+        translations::mark_outdated(context, Vec::from_iter(&mut text.content.cases), entry.as_ref()).await?;
     }
-    visit.review(id, |review| {
+    context.review(id, |review| {
         items.iter().for_each(|item| review.open(item.number, item.digest_to_sign(), item.is_prevented()))
     });
 
-    let can_strike = can_strike(visit, &approval);
+    let can_strike = can_strike(context, &approval);
     // The first button is the one that the Enter key presses.
     let buttons = [
         (page < pages).then(|| (words.next, (page + 1).to_string())),
@@ -153,7 +155,7 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
         page,
         position: fill(words.position, &[&page.to_string(), &pages.to_string()]),
         items: texts,
-        form: can_strike.then(|| visit.form()),
+        form: can_strike.then(|| context.form()),
         buttons: buttons
             .into_iter()
             .flatten()
@@ -162,16 +164,16 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
     };
     let markings = items.iter().map(|item| HighestMarking::within(item.details_json.as_ref()));
     let marking = markings.fold(HighestMarking::of_approvals([&approval]), |all, one| all.and(&one));
-    PageContent::new(visit.approval(&approval).await, marking, &content)
+    PageContent::new(context.approval(&approval).await, marking, &content)
 }
 
 fn text(
-    visit: &RequestContext,
+    context: &RequestContext,
     approval: &Approval,
     item: &BatchItem,
     struck: &BTreeSet<usize>,
 ) -> Result<ItemText, Problem> {
-    let (language, to_sign) = (visit.language, item.to_sign(visit.node())?);
+    let (language, to_sign) = (context.language, item.to_sign(context.node())?);
     let source = Source {
         details: item.details.as_ref(),
         details_json: item.details_json.as_ref(),
@@ -187,7 +189,7 @@ fn text(
         draft: if item.author.is_empty() {
             String::new()
         } else {
-            fill(Words::of(language).draft, &[&item.title, &visit.colleague(&item.author)])
+            fill(Words::of(language).draft, &[&item.title, &context.colleague(&item.author)])
         },
         attention: cautions::cautions(language, &item.attention),
         result: (!is_waiting).then(|| item_words::result(language, item, has_ended(approval))),
@@ -196,8 +198,8 @@ fn text(
         } else {
             fill(Words::of(language).effect, &[&consequences::in_words(language, &item.consequences)])
         },
-        content: ApprovalContent::new(visit, &source, 3)?,
-        can_strike: is_waiting && can_strike(visit, approval),
+        content: ApprovalContent::new(context, &source, 3)?,
+        can_strike: is_waiting && can_strike(context, approval),
         is_struck: struck.contains(&item.number),
     })
 }
@@ -207,15 +209,15 @@ fn entry_of(details: &Details) -> Option<EntryId> {
     details.action.about().entry.or_else(|| details.motion.as_ref()?.entry().cloned())
 }
 
-fn typed(visit: &RequestContext, name: &str) -> BTreeSet<usize> {
-    visit.typed.all(name).filter_map(|number| number.parse().ok()).collect()
+fn typed(context: &RequestContext, name: &str) -> BTreeSet<usize> {
+    context.typed.all(name).filter_map(|number| number.parse().ok()).collect()
 }
 
 /// Keeps the ticks of one page, and opens another. The node learns them only with the decision.
-pub(super) async fn strike(visit: &RequestContext) -> Result<Done, Problem> {
-    let id: ApprovalId = visit.parsed_id("id")?;
+pub(super) async fn strike(context: &RequestContext) -> Result<Done, Problem> {
+    let id: ApprovalId = context.parsed_id("id")?;
     // A review is only kept with its order.
-    order(visit, &id).await?;
-    visit.review(&id, |review| review.strike(&typed(visit, "item"), &typed(visit, "strike")));
-    Ok(Done::go_on(target(&id, visit.typed("go"))))
+    order(context, &id).await?;
+    context.review(&id, |review| review.strike(&typed(context, "item"), &typed(context, "strike")));
+    Ok(Done::go_on(target(&id, context.typed("go"))))
 }

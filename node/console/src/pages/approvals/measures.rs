@@ -28,15 +28,15 @@ pub(super) struct MeasureColumns {
 }
 
 impl MeasureColumns {
-    pub(super) async fn of(visit: &RequestContext, approval: &Approval) -> Result<Self, Problem> {
-        let (language, words) = (visit.language, Words::of(visit.language));
+    pub(super) async fn of(context: &RequestContext, approval: &Approval) -> Result<Self, Problem> {
+        let (language, words) = (context.language, Words::of(context.language));
         let Some(Action::Set(set)) = approval.details.as_ref().map(|it| &it.action) else { return Ok(Self::default()) };
         // The item that ends a measure has only its id.
         let ended = |it: &CommandAction| {
             if let CommandAction::EndMeasure { entry, .. } = it { Some(entry.clone()) } else { None }
         };
         let ended = Vec::from_iter(set.items().iter().filter_map(ended));
-        let entries = Entry::several(visit.node(), &ended).await?;
+        let entries = Entry::several(context.node(), &ended).await?;
         let measures = BTreeMap::from_iter(entries.into_iter().map(|entry| (entry.id, entry.measures)));
         let dated = |text, date| fill(text, &[&language.date(date)]);
         let cells = |act: &str, programme: &str, imposes: &[Slug], date| {
@@ -50,7 +50,7 @@ impl MeasureColumns {
             }
             CommandAction::EndMeasure { entry, measure, ended, .. } => {
                 let it =
-                    measures.get(entry)?.iter().find(|it| it.member == visit.person.member && it.id == *measure)?;
+                    measures.get(entry)?.iter().find(|it| it.member == context.person.member && it.id == *measure)?;
                 Some(cells(&it.legal_act, &it.programme, &it.imposes, (dated(words.ends, *ended), String::new())))
             }
             _ => None,

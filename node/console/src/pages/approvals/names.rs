@@ -19,13 +19,13 @@ texts! { struct Words {
 
 /// Each name leads to its text. `order` is that of the pages of texts.
 pub(super) fn table(
-    visit: &RequestContext,
+    context: &RequestContext,
     id: &ApprovalId,
     all: &[BatchItem],
     order: &[usize],
     measures: &MeasureColumns,
 ) -> Table {
-    let (language, words) = (visit.language, Words::of(visit.language));
+    let (language, words) = (context.language, Words::of(context.language));
     let has_drafts = all.iter().any(|item| !item.banner.is_empty());
     let row = |item: &BatchItem| {
         let place = order.iter().position(|number| *number == item.number).unwrap_or_default();
@@ -33,7 +33,7 @@ pub(super) fn table(
             Cell::link(item_words::name(language, item), format!("{}#item-{}", items::address(id, place), item.number));
         let mut row = vec![name.note(if item.title == item.name { "" } else { &item.title })];
         if has_drafts {
-            row.extend([Cell::marking(&item.banner), visit.colleague(&item.author).into()]);
+            row.extend([Cell::marking(&item.banner), context.colleague(&item.author).into()]);
         }
         row.extend(measures.cells(item.number));
         let mut kinds: Vec<&str> = item.attention.iter().map(|it| cautions::kind(language, it)).collect();

@@ -27,10 +27,10 @@ const SHOWN_MAX: usize = 10;
 /// The messages that the recipients of a reply had sent before it was requested: their heading, their texts and their
 /// marking. `None` for any other approval.
 pub(super) async fn answered(
-    visit: &RequestContext,
+    context: &RequestContext,
     approval: &Approval,
 ) -> Result<Option<(String, Vec<Fact>, HighestMarking)>, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
+    let (language, words) = (context.language, Words::of(context.language));
     let Some(details) = &approval.details else { return Ok(None) };
     let proposal = details.records.iter().find(|it| it.is_answer()).and_then(|it| it.own_document()?.about());
     let (Action::Record(RecordAction::Share { parties, .. }), Some(proposal)) = (&details.action, proposal) else {
@@ -40,14 +40,14 @@ pub(super) async fn answered(
     let is_answered = |it: &Record| {
         it.kind == RecordKind::Opinion && parties.contains(&it.originator) && it.update_time <= approval.create_time
     };
-    let mut found = related::about(visit, Some(LinkTarget::Record(proposal)), RecordKind::Opinion).await?;
+    let mut found = related::about(context, Some(LinkTarget::Record(proposal)), RecordKind::Opinion).await?;
     found.retain(is_answered);
     found.sort_by_key(Record::write_time);
     let earlier = found.len().saturating_sub(SHOWN_MAX);
     let link = Cell::link(fill(words.more, &[&earlier.to_string()]), format!("/proposals/{proposal}#questions"));
     let mut facts = Vec::from_iter((earlier > 0).then(|| Fact::new(words.earlier, link)));
     for listed in found.iter().skip(earlier) {
-        let record = Record::get(visit.node(), listed.id).await?;
+        let record = Record::get(context.node(), listed.id).await?;
         let text = record.body().filter(|_| is_answered(&record)).and_then(|body| language.document_text(&body));
         let cell = text.map(|text| Cell::from(text).note(language.time(record.write_time())));
         facts.extend(Fact::several(language.member(record.originator.as_str()), cell));

@@ -41,12 +41,12 @@ pub(super) fn heading(language: Language, details: Option<&Details>) -> &'static
 }
 
 /// The records that are taken back from a partner, by their titles.
-pub(super) async fn taken_back(visit: &RequestContext, take_back: &TakeBack) -> Result<Vec<Fact>, Problem> {
-    let words = Words::of(visit.language);
+pub(super) async fn taken_back(context: &RequestContext, take_back: &TakeBack) -> Result<Vec<Fact>, Problem> {
+    let words = Words::of(context.language);
     let named = Vec::from_iter(take_back.records.iter().copied().take(TakeBack::CHOSEN_MAX));
-    let titles = Titles::get(visit.node(), named.iter().copied()).await?;
+    let titles = Titles::get(context.node(), named.iter().copied()).await?;
     let cells = named.iter().map(|id| {
-        let cell = Cell::link(name_of(visit.language, &titles, *id), address_of(*id).unwrap_or_default());
+        let cell = Cell::link(name_of(context.language, &titles, *id), address_of(*id).unwrap_or_default());
         cell.note(titles.of(*id).map(|found| format!("{id}, {}", found.banner)).unwrap_or_default())
     });
     let unnamed = take_back.records.len() - named.len();

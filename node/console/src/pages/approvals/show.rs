@@ -51,14 +51,14 @@ struct ApprovalPage {
     decision: Decision,
 }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let language = visit.language;
-    let number = visit.query_value(NextPage::TOKEN).parse().unwrap_or(1).max(1);
-    let approval = Approval::get_page(visit.node(), &visit.parsed_id("id")?, number).await?;
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let language = context.language;
+    let number = context.query_value(NextPage::TOKEN).parse().unwrap_or(1).max(1);
+    let approval = Approval::get_page(context.node(), &context.parsed_id("id")?, number).await?;
     if approval.set.is_some() {
-        return Ok(batch::show(visit, &approval).await?.warning_of_approval(language, &approval));
+        return Ok(batch::show(context, &approval).await?.warning_of_approval(language, &approval));
     }
-    let (to_sign, title) = (approval.to_sign(visit.node())?, visit.approval(&approval).await);
+    let (to_sign, title) = (approval.to_sign(context.node())?, context.approval(&approval).await);
     let source = Source {
         details: approval.details.as_ref(),
         details_json: approval.details_json.as_ref(),
@@ -74,7 +74,7 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
         shown: vec![("signs", approval.digest_to_sign())],
     };
     let groups = approval.details.iter().flat_map(|details| policies::groups(language, details));
-    let refused = Box::pin(DelistingRequest::refused_by(visit.node(), &approval)).await?;
+    let refused = Box::pin(DelistingRequest::refused_by(context.node(), &approval)).await?;
     let marking =
         HighestMarking::within(approval.details_json.as_ref()).and(&HighestMarking::of_approvals([&approval]));
     let marking = refused
@@ -82,30 +82,30 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
         .fold(marking, |marking, (request, _)| marking.and(&HighestMarking::of([request.banner.as_str()])));
     let refused = refused.into_iter().flat_map(|(request, name)| {
         let name = Fact::new(Words::of(language).refuses, Cell::link(name, format!("/requests/{}", request.id)));
-        [name].into_iter().chain(requests::facts(visit, &request))
+        [name].into_iter().chain(requests::facts(context, &request))
     });
     let words = Words::of(language);
     let position =
         (approval.pages > 1).then(|| fill(words.position, &[&number.to_string(), &approval.pages.to_string()]));
     let (omitted, next) = if approval.kind == Some(ApprovalKind::Dossier) {
-        let token = visit.query_value(NextPage::TOKEN);
-        Box::pin(comity_client::dossier::omissions(visit.node(), &approval, OMISSIONS_PER_PAGE, token)).await?
+        let token = context.query_value(NextPage::TOKEN);
+        Box::pin(comity_client::dossier::omissions(context.node(), &approval, OMISSIONS_PER_PAGE, token)).await?
     } else {
         (Vec::new(), if number < approval.pages { (number + 1).to_string() } else { String::new() })
     };
     let marking = marking.and(&HighestMarking::of(omitted.iter().map(|it| it.banner.as_str())));
-    let widening = Box::pin(Widening::of(visit, &approval)).await?;
+    let widening = Box::pin(Widening::of(context, &approval)).await?;
     let mut marking = widening.iter().fold(marking, |marking, it| marking.and(&it.marking));
-    let merger = Box::pin(SideBySide::of_merger(visit, approval.pending_motion())).await?;
-    let reasons = Box::pin(review_reasons::ReviewReasonsPart::of_approval(visit, &approval)).await?;
+    let merger = Box::pin(SideBySide::of_merger(context, approval.pending_motion())).await?;
+    let reasons = Box::pin(review_reasons::ReviewReasonsPart::of_approval(context, &approval)).await?;
     marking = reasons.iter().fold(marking, |marking, reasons| marking.and(&reasons.marking));
     let mut page = ApprovalPage {
         merger,
         reasons,
         words,
         widening,
-        next_page: visit.next_page(&next),
-        about: about(visit, &approval)
+        next_page: context.next_page(&next),
+        about: about(context, &approval)
             .into_iter()
             .chain(groups)
             .chain(refused)
@@ -118,20 +118,20 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
             "info"
         },
         omissions: dossier::omissions(language, &omitted),
-        content: ApprovalContent::new(visit, &source, 2)?,
-        decision: Decision::new(visit, &approval, &title, offer),
+        content: ApprovalContent::new(context, &source, 2)?,
+        decision: Decision::new(context, &approval, &title, offer),
     };
-    if let Some((title, facts, of_questions)) = Box::pin(questions::answered(visit, &approval)).await? {
+    if let Some((title, facts, of_questions)) = Box::pin(questions::answered(context, &approval)).await? {
         page.content.documents.insert(0, (title, facts));
         marking = marking.and(&of_questions);
     }
     page.content.reaches.take_if(|_| approval.is_futile());
     if let Some(take_back) = approval.take_back() {
-        page.content.recall = Box::pin(recall::taken_back(visit, take_back)).await?;
+        page.content.recall = Box::pin(recall::taken_back(context, take_back)).await?;
     }
-    name_links(visit, Vec::from_iter(&mut page.content.cases)).await?;
+    name_links(context, Vec::from_iter(&mut page.content.cases)).await?;
     let entry = approval.act.as_ref().and_then(Act::any_entry);
-    translations::mark_outdated(visit, Vec::from_iter(&mut page.content.cases), entry).await?;
+    translations::mark_outdated(context, Vec::from_iter(&mut page.content.cases), entry).await?;
     let mut content = PageContent::new(title, marking, &page)?;
     // The page of a policy has its status far below what it widens.
     content.heading.status = page.widening.map(|_| super::status::state(language, &approval));

@@ -79,8 +79,8 @@ pub(super) const fn is_policy(details: &Details) -> bool {
 
 impl Widening {
     /// `None` for any other action.
-    pub(super) async fn of(visit: &RequestContext, approval: &Approval) -> Result<Option<Self>, Problem> {
-        let (language, words) = (visit.language, Words::of(visit.language));
+    pub(super) async fn of(context: &RequestContext, approval: &Approval) -> Result<Option<Self>, Problem> {
+        let (language, words) = (context.language, Words::of(context.language));
         let Some(details) = &approval.details else { return Ok(None) };
         // A policy for several partners comes with the old text only if they all have the same.
         let (text, may_lack_old_text) = match &details.action {
@@ -101,7 +101,7 @@ impl Widening {
         sentences.extend((with_sources > 0).then(|| fill(words.sources, &[&with_sources.to_string()])));
         sentences.extend(details.gained.iter().filter(|it| it.has_more).map(|_| words.partly.to_owned()));
         sentences.extend(after.is_none().then(|| words.by_hand.to_owned()));
-        let titles = Titles::get(visit.node(), affected.iter().map(|it| it.record)).await?;
+        let titles = Titles::get(context.node(), affected.iter().map(|it| it.record)).await?;
         let listing = |(key, caption, widens)| {
             let rows = affected.iter().filter(|it| it.widens == widens).map(|it| row(language, &titles, it));
             let table = Table::new(
@@ -110,7 +110,7 @@ impl Widening {
                 &[words.record, words.marking, words.sees, words.parties],
                 rows.collect(),
             );
-            (!table.rows.is_empty()).then(|| visit.named_listing(key, table))
+            (!table.rows.is_empty()).then(|| context.named_listing(key, table))
         };
         let lists =
             [("gained", words.gained, Some(true)), ("changed", words.changed, None), ("lost", words.lost, Some(false))];

@@ -71,48 +71,48 @@ struct Answer {
     notes: Vec<String>,
 }
 
-pub(super) async fn show(visit: &RequestContext, kind: Kind) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let fields = question::fields(visit, kind).await?;
+pub(super) async fn show(context: &RequestContext, kind: Kind) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let fields = question::fields(context, kind).await?;
     let button = if kind == Kind::Report { words.report } else { words.ask };
     let mut page =
-        Page { words, is_about_record: kind == Kind::Record, button, form: visit.form(), fields, answer: None };
+        Page { words, is_about_record: kind == Kind::Record, button, form: context.form(), fields, answer: None };
     // A form with errors has no answer.
-    let Some(mut question) = Question::asked(visit, kind)?.filter(|_| visit.problem.is_none()) else {
+    let Some(mut question) = Question::asked(context, kind)?.filter(|_| context.problem.is_none()) else {
         return PageContent::new(kind.title(language), HighestMarking::default(), &page);
     };
-    question.follow_ballots(visit).await?;
-    let (found, unsearched, left_out) = find(visit, &question).await?;
-    let (titles, has_all_titles) = titles_of(visit, &found).await?;
-    let names = Names { language, people: &visit.display_names, titles: &titles };
-    let (about, period) = (about(visit, &question), question.period.in_words(language));
+    question.follow_ballots(context).await?;
+    let (found, unsearched, left_out) = find(context, &question).await?;
+    let (titles, has_all_titles) = titles_of(context, &found).await?;
+    let names = Names { language, people: &context.display_names, titles: &titles };
+    let (about, period) = (about(context, &question), question.period.in_words(language));
     let caption = if about.is_empty() { capitalised(&period) } else { format!("{about}, {period}") };
     // The rows of a case name their ids, as those of a figure do.
     let is_case = question.watched.as_ref().is_some_and(|watched| watched.is_case());
     let columns = if is_case { Kind::Figure } else { kind };
     // A saved file has no marking, so it has no titles.
     let untitled = rows::table(&Names { titles: &Titles::default(), ..names }, columns, &caption, &found);
-    let mut links = vec![untitled.save(visit)];
-    if let Some(file) = saved(visit, kind, &question, untitled, unsearched) {
+    let mut links = vec![untitled.save(context)];
+    if let Some(file) = saved(context, kind, &question, untitled, unsearched) {
         return Ok(file);
     }
     let record = question.filter.resource.as_deref().and_then(|id| id.parse::<RecordId>().ok());
-    let is_short = (record.is_some() || is_case) && visit.query.raw("details").is_none();
+    let is_short = (record.is_some() || is_case) && context.query.raw("details").is_none();
     let (listing, proof) = if is_short {
-        let asked = ["record", "since", "until"].map(|name| (name, visit.query_value(name)));
+        let asked = ["record", "since", "until"].map(|name| (name, context.query_value(name)));
         let details = |reader: Option<&str>| {
             address(kind.path(), asked.into_iter().chain([("details", "yes")]).chain(reader.map(|key| ("reader", key))))
         };
         links.insert(0, Cell::link(words.all_details, details(None)));
         let table = |readers: &[Reader]| rows::readers(&names, &caption, readers, |key| details(Some(key)));
         let readers = Reader::all(&found);
-        let (mut listing, mut shown) = listed(visit, table(&readers), &readers);
-        let proof = proof::of_rows(visit, &question, shown.iter_mut().flat_map(|it| &mut it.rows).collect()).await?;
+        let (mut listing, mut shown) = listed(context, table(&readers), &readers);
+        let proof = proof::of_rows(context, &question, shown.iter_mut().flat_map(|it| &mut it.rows).collect()).await?;
         listing.table.rows = table(&shown).rows;
         (listing, proof)
     } else {
-        let (mut listing, mut shown) = listed(visit, rows::table(&names, columns, &caption, &found), &found);
-        let proof = proof::of_rows(visit, &question, shown.iter_mut().collect()).await?;
+        let (mut listing, mut shown) = listed(context, rows::table(&names, columns, &caption, &found), &found);
+        let proof = proof::of_rows(context, &question, shown.iter_mut().collect()).await?;
         listing.table.rows = rows::table(&names, columns, &caption, &shown).rows;
         (listing, proof)
     };
@@ -131,26 +131,26 @@ pub(super) async fn show(visit: &RequestContext, kind: Kind) -> Result<PageConte
 }
 
 /// The partner, person or record that a question is about. Empty for the others.
-fn about(visit: &RequestContext, Question { filter, .. }: &Question) -> String {
-    let partner = filter.member.map(|member| visit.language.member(member.as_str()).to_owned());
-    let person = || filter.who.as_ref().map(|who| visit.colleague(&who.to_string()));
+fn about(context: &RequestContext, Question { filter, .. }: &Question) -> String {
+    let partner = filter.member.map(|member| context.language.member(member.as_str()).to_owned());
+    let person = || filter.who.as_ref().map(|who| context.colleague(&who.to_string()));
     partner.or_else(person).or_else(|| filter.resource.clone()).unwrap_or_default()
 }
 
 /// The table as a file, if that was requested. Its last columns say whom and which period it is about.
 fn saved(
-    visit: &RequestContext,
+    context: &RequestContext,
     kind: Kind,
     question: &Question,
     mut table: Table,
     unsearched: UnsearchedParts,
 ) -> Option<PageContent> {
-    let (words, (first, last)) = (Words::of(visit.language), question.period.days());
-    let cells = [about(visit, question), first.map(|day| day.to_string()).unwrap_or_default(), last.to_string()];
+    let (words, (first, last)) = (Words::of(context.language), question.period.days());
+    let cells = [about(context, question), first.map(|day| day.to_string()).unwrap_or_default(), last.to_string()];
     table.columns.extend([words.about, words.since, words.until]);
     table.rows.iter_mut().for_each(|row| row.extend(cells.clone().map(Cell::from)));
     // The file travels without its page, so its last row warns of a loss.
-    for note in rows::notes(visit.language, &Titles::default(), UnsearchedParts { archived: 0, ..unsearched }) {
+    for note in rows::notes(context.language, &Titles::default(), UnsearchedParts { archived: 0, ..unsearched }) {
         let mut row = vec![Cell::from(note)];
         row.resize_with(table.columns.len(), || Cell::from(""));
         table.rows.push(row);
@@ -158,18 +158,18 @@ fn saved(
     let mut name = format!("access-log{}", kind.path().trim_start_matches("/audit").replace('/', "-"));
     name.extend(question.filter.member.map(|member| format!("-{member}")));
     name.extend(first.map(|first| format!("-{first}-{last}")));
-    table.saved(visit, &name)
+    table.saved(context, &name)
 }
 
 /// The listing of a table, and the items of the rows that it shows.
-fn listed<T: Clone>(visit: &RequestContext, mut table: Table, items: &[T]) -> (Listing, Vec<T>) {
+fn listed<T: Clone>(context: &RequestContext, mut table: Table, items: &[T]) -> (Listing, Vec<T>) {
     // The ticks carry the positions of the rows through the listing, and are never displayed.
     for (position, row) in table.rows.iter_mut().enumerate() {
         if let Some(cell) = row.first_mut() {
             *cell = std::mem::take(cell).tick("row", position.to_string(), false);
         }
     }
-    let listing = visit.listing(table);
+    let listing = context.listing(table);
     let positions = listing.table.rows.iter().filter_map(|row| row.first()?.tick.as_ref()?.value.parse::<usize>().ok());
     let shown = positions.filter_map(|position| items.get(position).cloned()).collect();
     (listing, shown)
@@ -178,7 +178,7 @@ fn listed<T: Clone>(visit: &RequestContext, mut table: Table, items: &[T]) -> (L
 /// All rows, in the order of their first access, so that later accesses do not move them. Also what was not searched,
 /// and the number of accesses that are left out.
 async fn find(
-    visit: &RequestContext,
+    context: &RequestContext,
     question: &Question,
 ) -> Result<(Vec<(Touch, Occurrences)>, UnsearchedParts, u64), Problem> {
     let mut tally = Tally::default();
@@ -191,10 +191,10 @@ async fn find(
             question.rows(access).into_iter().filter(is_its).for_each(|row| tally.add_times(row, access, times));
         };
         let search = match question.counts_entries() {
-            true => each_leaf(visit.node(), &filter, take).await,
-            false => each(visit.node(), &filter, take).await,
+            true => each_leaf(context.node(), &filter, take).await,
+            false => each(context.node(), &filter, take).await,
         };
-        unsearched = search.map_err(|error| unverified::not_read(visit.language, error))?;
+        unsearched = search.map_err(|error| unverified::not_read(context.language, error))?;
     }
     let mut rows: Vec<(Touch, Occurrences)> = tally.rows().map(|(touch, seen)| (touch.clone(), *seen)).collect();
     rows.sort_by_key(|(_, seen)| seen.first_leaf);
@@ -202,13 +202,13 @@ async fn find(
 }
 
 /// The titles of the records in these rows, and whether all were asked for.
-async fn titles_of(visit: &RequestContext, rows: &[(Touch, Occurrences)]) -> Result<(Titles, bool), Problem> {
+async fn titles_of(context: &RequestContext, rows: &[(Touch, Occurrences)]) -> Result<(Titles, bool), Problem> {
     let mut seen = HashSet::new();
     let mut ids: Vec<RecordId> = rows.iter().filter_map(|(touch, _)| touch.resource.parse().ok()).collect();
     ids.retain(|id| seen.insert(*id));
     let are_all = ids.len() <= TITLES_MAX;
     ids.truncate(TITLES_MAX);
-    let titles = Titles::get(visit.node(), ids).await?;
+    let titles = Titles::get(context.node(), ids).await?;
     let are_all = are_all || titles.is_withheld;
     Ok((titles, are_all))
 }

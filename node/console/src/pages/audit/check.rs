@@ -48,22 +48,22 @@ struct Page {
     proof: Proof,
 }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let words = Words::of(visit.language);
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let words = Words::of(context.language);
     let read = |node: Arc<Node>, progress| Box::pin(async move { LogCheck::run(&node, progress).await });
-    match progress::result(visit, words.title, &visit.shared.log_checks, read).await? {
+    match progress::result(context, words.title, &context.shared.log_checks, read).await? {
         ControlFlow::Break(page) => Ok(page),
         ControlFlow::Continue((id, check)) => {
             // The page has no time, so opening it again must check again.
-            visit.shared.log_checks.forget(&id);
-            PageContent::new(words.title, HighestMarking::default(), &Page { proof: result(visit, &check) })
+            context.shared.log_checks.forget(&id);
+            PageContent::new(words.title, HighestMarking::default(), &Page { proof: result(context, &check) })
         }
     }
 }
 
-pub(super) fn result(visit: &RequestContext, check: &LogCheck) -> Proof {
-    let words = Words::of(visit.language);
-    let facts = facts(visit.language, check.cosigned.checkpoint.size, &check.cosigned.attested);
+pub(super) fn result(context: &RequestContext, check: &LogCheck) -> Proof {
+    let words = Words::of(context.language);
+    let facts = facts(context.language, check.cosigned.checkpoint.size, &check.cosigned.attested);
     if let Some(fault) = &check.fault {
         let (title, class) = match fault {
             LogFault::Archives(_) => (words.incomplete, "warning"),
@@ -79,7 +79,7 @@ pub(super) fn result(visit: &RequestContext, check: &LogCheck) -> Proof {
         (0, false) => (words.alone, "warning"),
         _ => (words.lost, "warning"),
     };
-    let is_by_node = visit.is_served_by_node();
+    let is_by_node = context.is_served_by_node();
     let sentences = [
         Some(fill(if is_by_node { words.by_node } else { words.here }, &[&check.head.checkpoint.size.to_string()])),
         (losses > 0).then(|| fill(words.lost_entries, &[&check.losses.leaves().to_string()])),

@@ -41,7 +41,7 @@ struct Page {
 
 /// The id and the result of the reading that the request names, or else of a new one. Until it has one, the page.
 pub(super) async fn result<T, F>(
-    visit: &RequestContext,
+    context: &RequestContext,
     title: &'static str,
     readings: &LogReadings<T>,
     read: impl FnOnce(Arc<Node>, Progress) -> F,
@@ -50,12 +50,12 @@ where
     T: Send + Sync + 'static,
     F: Future<Output = Result<T, NotProven>> + Send + 'static,
 {
-    let person = &visit.person.id;
-    let mut id = visit.carried(READING).to_owned();
+    let person = &context.person.id;
+    let mut id = context.carried(READING).to_owned();
     let mut state = readings.wait(person, &id, PATIENCE).await;
     if state.is_none() {
-        id = visit.shared.secrets.fresh();
-        readings.start(person, &id, |progress| read(Arc::clone(&visit.node), progress));
+        id = context.shared.secrets.fresh();
+        readings.start(person, &id, |progress| read(Arc::clone(&context.node), progress));
         state = readings.wait(person, &id, PATIENCE).await;
     }
     match state.ok_or(Problem::Missing)? {
@@ -63,13 +63,13 @@ where
         State::Failed(error) => {
             readings.forget(&id);
             let error = error.lock().unwrap_or_else(PoisonError::into_inner).take();
-            Err(error.map_or(Problem::Missing, |error| not_proven(visit.language, error)))
+            Err(error.map_or(Problem::Missing, |error| not_proven(context.language, error)))
         }
         State::Running { read, all } => {
-            let words = Words::of(visit.language);
+            let words = Words::of(context.language);
             let status = fill(words.status, &[&read.to_string(), &all.to_string()]);
-            let period = ["since", "until"].map(|name| (name, visit.query_value(name)));
-            let again = address(&visit.path, period.into_iter().chain([(READING, id.as_str())]));
+            let period = ["since", "until"].map(|name| (name, context.query_value(name)));
+            let again = address(&context.path, period.into_iter().chain([(READING, id.as_str())]));
             let page = Page { words, status, read, all: all.max(1), again };
             PageContent::new(title, HighestMarking::default(), &page).map(ControlFlow::Break)
         }

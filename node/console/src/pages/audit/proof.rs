@@ -40,24 +40,25 @@ pub(super) struct Proof {
 }
 
 /// For the log as a whole.
-pub(super) async fn of_log(visit: &RequestContext) -> Result<Vec<Fact>, Problem> {
-    let cosigned = cosigned_checkpoint(visit.node()).await.map_err(|error| not_proven(visit.language, error))?;
-    Ok(facts(visit.language, cosigned.checkpoint.size, &cosigned.attested))
+pub(super) async fn of_log(context: &RequestContext) -> Result<Vec<Fact>, Problem> {
+    let cosigned = cosigned_checkpoint(context.node()).await.map_err(|error| not_proven(context.language, error))?;
+    Ok(facts(context.language, cosigned.checkpoint.size, &cosigned.attested))
 }
 
 /// For the rows on a page. The first and the last entry of each row are fetched with their proofs, and must match the row. The times of the
 /// row are taken from them.
 pub(super) async fn of_rows(
-    visit: &RequestContext,
+    context: &RequestContext,
     question: &Question,
     rows: Vec<&mut (Touch, Occurrences)>,
 ) -> Result<Proof, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
+    let (language, words) = (context.language, Words::of(context.language));
     let mut leaves: Vec<u64> = rows.iter().flat_map(|(_, seen)| [seen.first_leaf, seen.last_leaf]).collect();
     leaves.sort_unstable();
     leaves.dedup();
     if leaves.is_empty() {
-        let cosigned = cosigned_checkpoint(visit.node()).await.map_err(|error| not_proven(visit.language, error))?;
+        let cosigned =
+            cosigned_checkpoint(context.node()).await.map_err(|error| not_proven(context.language, error))?;
         let (title, sentence, class) = match cosigned.is_confirmed {
             true => (words.cosigned, words.cosigned_sentence, "success"),
             false => (words.alone, words.alone_sentence, "warning"),
@@ -69,7 +70,7 @@ pub(super) async fn of_rows(
             facts: facts(language, cosigned.checkpoint.size, &cosigned.attested),
         });
     }
-    let proven = prove(visit.node(), leaves).await.map_err(|error| not_proven(language, error))?;
+    let proven = prove(context.node(), leaves).await.map_err(|error| not_proven(language, error))?;
     for (touch, seen) in rows {
         for (leaf, at) in [(seen.first_leaf, &mut seen.first), (seen.last_leaf, &mut seen.last)] {
             // INVARIANT: a row is only called proved if the proved entry says the same.
@@ -79,7 +80,7 @@ pub(super) async fn of_rows(
         }
     }
     let (title, sentence, class) = match proven.attested.is_witnessed() {
-        true if visit.is_served_by_node() => (words.checked, words.checked_sentence, "success"),
+        true if context.is_served_by_node() => (words.checked, words.checked_sentence, "success"),
         true => (words.proven, words.proven_sentence, "success"),
         false => (words.alone, words.alone_sentence, "warning"),
     };

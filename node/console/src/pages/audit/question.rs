@@ -114,14 +114,14 @@ impl Kind {
 }
 
 /// The fields of the form, with the values of the last question.
-pub(super) async fn fields(visit: &RequestContext, kind: Kind) -> Result<Vec<Item>, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
+pub(super) async fn fields(context: &RequestContext, kind: Kind) -> Result<Vec<Item>, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
     let text = |name: &str, label: &str, hint: &str| {
-        Item::Field(visit.field(name, label).hint(hint).value(visit.query_value(name)))
+        Item::Field(context.field(name, label).hint(hint).value(context.query_value(name)))
     };
     let choice = |name: &str, value: &str, label: &str| {
         let choice = Choice::new(value, label);
-        if visit.query_value(name) == value { choice.chosen() } else { choice }
+        if context.query_value(name) == value { choice.chosen() } else { choice }
     };
     let mut fields = match kind {
         Kind::Record => vec![text("record", words.id, words.id_hint)],
@@ -130,13 +130,13 @@ pub(super) async fn fields(visit: &RequestContext, kind: Kind) -> Result<Vec<Ite
             let roles = roles.map(|role| choice("role", role.as_str(), language.role(role)));
             vec![
                 text("name", words.name, words.name_hint),
-                Item::Choices(visit.choices("role", words.role, roles.into())),
+                Item::Choices(context.choices("role", words.role, roles.into())),
             ]
         }
         Kind::Partner => {
-            let parties = roster::others(visit).await?;
+            let parties = roster::others(context).await?;
             let parties = parties.iter().map(|party| choice("party", party.as_str(), language.member(party.as_str())));
-            vec![Item::Choices(visit.choices("party", words.party, parties.collect()))]
+            vec![Item::Choices(context.choices("party", words.party, parties.collect()))]
         }
         Kind::Records | Kind::Refused | Kind::Report => Vec::new(),
         Kind::Figure => return Ok(Vec::new()),
@@ -160,13 +160,13 @@ pub(super) struct Question {
 
 impl Question {
     /// `None` if no question was asked yet.
-    pub(super) fn asked(visit: &RequestContext, kind: Kind) -> Result<Option<Self>, Problem> {
-        let is_asked = !visit.query.is_empty() && kind != Kind::Report;
-        is_asked.then(|| Self::read(visit, kind, &visit.query)).transpose()
+    pub(super) fn asked(context: &RequestContext, kind: Kind) -> Result<Option<Self>, Problem> {
+        let is_asked = !context.query.is_empty() && kind != Kind::Report;
+        is_asked.then(|| Self::read(context, kind, &context.query)).transpose()
     }
 
-    fn read(visit: &RequestContext, kind: Kind, fields: &Fields) -> Result<Self, Problem> {
-        let words = Words::of(visit.language);
+    fn read(context: &RequestContext, kind: Kind, fields: &Fields) -> Result<Self, Problem> {
+        let words = Words::of(context.language);
         let mut filter = AccessFilter::default();
         match kind {
             Kind::Record => {
@@ -177,9 +177,9 @@ impl Question {
             Kind::Person => {
                 let role = fields.get("role").parse().map_err(|_| Problem::field("role", words.choose))?;
                 let typed = fields.get("name").to_lowercase();
-                let known = visit.display_names.iter().find(|(_, display_name)| display_name.to_lowercase() == typed);
+                let known = context.display_names.iter().find(|(_, display_name)| display_name.to_lowercase() == typed);
                 let name = known.map_or(typed, |(name, _)| name.to_owned());
-                let id = SpiffeId::new(visit.node().row().trust_domain.clone(), role, &name);
+                let id = SpiffeId::new(context.node().row().trust_domain.clone(), role, &name);
                 filter.who = Some(id.map_err(|_| Problem::field("name", words.no_name))?);
             }
             Kind::Partner => {
@@ -196,16 +196,16 @@ impl Question {
             }
             Kind::Refused => filter.outcome = Some(Outcome::Denied),
         }
-        let period = Period::read(visit.language, fields)?;
+        let period = Period::read(context.language, fields)?;
         (filter.since, filter.until) = (period.since, period.until);
         Ok(Self { kind, filter, period, figure: None, reader: fields.raw("reader").map(str::to_owned), watched: None })
     }
 
     /// Adds the ballots of the record that the question is about.
-    pub(super) async fn follow_ballots(&mut self, visit: &RequestContext) -> Result<(), Problem> {
+    pub(super) async fn follow_ballots(&mut self, context: &RequestContext) -> Result<(), Problem> {
         if let Some(id) = self.filter.resource.as_ref().filter(|id| *id != PINS) {
-            let watched = WatchedResource::get(visit.node(), id).await.map_err(|error| match error.reason() {
-                Some(Reason::RecipientHoldsNoList) => Problem::field("record", Words::of(visit.language).no_list),
+            let watched = WatchedResource::get(context.node(), id).await.map_err(|error| match error.reason() {
+                Some(Reason::RecipientHoldsNoList) => Problem::field("record", Words::of(context.language).no_list),
                 _ => error.into(),
             })?;
             self.filter.resource = watched.ids.first().cloned();
@@ -282,10 +282,10 @@ pub(super) fn whole_id(typed: &str) -> Option<String> {
 }
 
 /// Checks the form and opens the page with the answer. Its address can be saved.
-pub(super) async fn send(visit: &RequestContext, kind: Kind) -> Result<Done, Problem> {
-    Question::read(visit, kind, &visit.typed)?;
+pub(super) async fn send(context: &RequestContext, kind: Kind) -> Result<Done, Problem> {
+    Question::read(context, kind, &context.typed)?;
     let names = kind.names().iter().copied().chain(["since", "until"]);
-    Ok(Done::go_on(address(kind.path(), names.map(|name| (name, visit.typed(name))))))
+    Ok(Done::go_on(address(kind.path(), names.map(|name| (name, context.typed(name))))))
 }
 
 #[cfg(test)]

@@ -56,9 +56,9 @@ struct Page {
 /// How often a record was opened, and when it was last accessed in any way.
 type AccessCounts = HashMap<RecordId, (u64, Timestamp)>;
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let chosen = Question::asked(visit, Kind::Records)?.filter(|_| visit.query.raw("since").is_some());
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let chosen = Question::asked(context, Kind::Records)?.filter(|_| context.query.raw("since").is_some());
     let (caption, filter) = match chosen {
         Some(question) => (words.in_period, question.filter),
         None => {
@@ -67,13 +67,13 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
         }
     };
     let mut accessed = AccessCounts::new();
-    let unsearched = each(visit.node(), &filter, |access| count(&mut accessed, access)).await;
+    let unsearched = each(context.node(), &filter, |access| count(&mut accessed, access)).await;
     let unsearched = unsearched.map_err(|error| unverified::not_read(language, error))?;
     let mut accessed = Vec::from_iter(accessed);
     accessed.sort_unstable_by_key(|(id, (_, last))| Reverse((*last, *id)));
     let too_many = (accessed.len() > SHOWN_MAX).then(|| fill(words.too_many, &[&SHOWN_MAX.to_string()]));
     accessed.truncate(SHOWN_MAX);
-    let titles = Titles::get(visit.node(), accessed.iter().map(|(id, _)| *id)).await?;
+    let titles = Titles::get(context.node(), accessed.iter().map(|(id, _)| *id)).await?;
     let cells = accessed.into_iter().map(|(id, (opened, last))| -> Vec<Cell> {
         vec![
             rows::record(language, &titles, id),
@@ -86,10 +86,10 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
         Table::new(language, caption, &[words.record, words.originator, words.opened, words.last], cells.collect());
     let page = Page {
         words,
-        listing: visit.listing(table),
+        listing: context.listing(table),
         notes: too_many.into_iter().chain(rows::notes(language, &titles, unsearched)).collect(),
-        form: visit.form(),
-        fields: question::fields(visit, Kind::Records).await?,
+        form: context.form(),
+        fields: question::fields(context, Kind::Records).await?,
     };
     PageContent::new(Kind::Records.title(language), HighestMarking::of(titles.banners()), &page)
 }

@@ -123,9 +123,9 @@ struct Week {
     to: String,
 }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let Period { since, until } = Period::read(language, &visit.query)?;
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let Period { since, until } = Period::read(language, &context.query)?;
     let [since, until] = [since, until].map(|at| at.map(Timestamp::from_jiff));
     if since > Some(comity_system::now()) {
         return Err(Problem::field("since", words.future));
@@ -133,11 +133,11 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
     let zone = time_zone::local();
     let options = ReportOptions { since, until, zone, rules: None, older: Vec::new(), archives: Vec::new() };
     let read = |node: Arc<Node>, progress| Box::pin(async move { Report::make(&node, options, progress).await });
-    let (reading, report) = match progress::result(visit, words.title, &visit.shared.reports, read).await? {
+    let (reading, report) = match progress::result(context, words.title, &context.shared.reports, read).await? {
         ControlFlow::Break(page) => return Ok(page),
         ControlFlow::Continue(done) => done,
     };
-    let findings = visit.typed(FINDINGS);
+    let findings = context.typed(FINDINGS);
     let period = Period { since: report.since.map(Timestamp::to_jiff), until: Some(report.until.to_jiff()) };
     let json = with_findings(&report.to_json(), findings).map_err(|_| Problem::OldForm)?;
     let ask = match review_of(&json) {
@@ -146,25 +146,25 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
             Err(words.not_proven)
         }
         Ok(review) => {
-            let field = visit.field(FINDINGS, words.your_findings).hint(words.findings_hint).rows(4);
+            let field = context.field(FINDINGS, words.your_findings).hint(words.findings_hint).rows(4);
             let confirm = Confirm::new(language, words.sentence, words.button);
-            let form = CompleteForm::new(visit.form(), vec![field.into()], confirm);
+            let form = CompleteForm::new(context.form(), vec![field.into()], confirm);
             let form = form.hidden(READING, reading).hidden(IN_FILE, digest(findings.as_bytes()));
             Ok(form.hidden(REVIEW, String::from_utf8_lossy(&canonical::to_vec(&review))))
         }
     };
     let data = String::from_iter(form_urlencoded::byte_serialize(&json)).replace('+', "%20");
-    let mut proof = check::result(visit, &report.check);
+    let mut proof = check::result(context, &report.check);
     proof.facts.push(Fact::new(words.root, report.log.root.to_string()));
     let page = Page {
         words,
-        facts: facts(visit, &report),
+        facts: facts(context, &report),
         proof,
-        notes: notes(visit, &report),
+        notes: notes(context, &report),
         is_complete: report.complete,
         findings: findings.to_owned(),
-        weeks: weeks(visit, &report),
-        tables: tables::all(visit, &report),
+        weeks: weeks(context, &report),
+        tables: tables::all(context, &report),
         file: (format!("access-review-{}-{}.json", report.member, period.days().1), data),
         digest: vec![Fact::new(words.digest, digest(&json))],
         ask,
@@ -174,26 +174,26 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
         .caption(capitalised(&caption)))
 }
 
-pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    let review: Review = serde_json::from_str(visit.typed(REVIEW)).map_err(|_| Problem::OldForm)?;
-    if digest(visit.typed(FINDINGS).as_bytes()) != visit.typed(IN_FILE) {
-        return Ok(Done::show(show(visit).await?.cautions([Words::of(visit.language).not_yet])));
+pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    let review: Review = serde_json::from_str(context.typed(REVIEW)).map_err(|_| Problem::OldForm)?;
+    if digest(context.typed(FINDINGS).as_bytes()) != context.typed(IN_FILE) {
+        return Ok(Done::show(show(context).await?.cautions([Words::of(context.language).not_yet])));
     }
-    let signed = sign_off(visit.node(), &review).await?;
-    let until = visit.language.time(Some(review.until.to_jiff()));
-    Ok(Done::new("/audit", fill(Words::of(visit.language).signed, &[&until, &signed.leaf.to_string()])))
+    let signed = sign_off(context.node(), &review).await?;
+    let until = context.language.time(Some(review.until.to_jiff()));
+    Ok(Done::new("/audit", fill(Words::of(context.language).signed, &[&until, &signed.leaf.to_string()])))
 }
 
 fn digest(bytes: &[u8]) -> String {
     canonical::Hex32(comity_core::sha256(bytes)).to_string()
 }
 
-fn facts(visit: &RequestContext, report: &Report) -> Vec<Fact> {
-    let (words, time) = (Words::of(visit.language), |at: Timestamp| visit.language.time(Some(at.to_jiff())));
+fn facts(context: &RequestContext, report: &Report) -> Vec<Fact> {
+    let (words, time) = (Words::of(context.language), |at: Timestamp| context.language.time(Some(at.to_jiff())));
     let since = report.since.map_or_else(|| words.oldest.to_owned(), time);
     let previous = report.previous.as_ref().map_or_else(
         || words.no_previous.to_owned(),
-        |it| fill(words.previous_by, &[&time(it.review.until), &visit.colleague(&it.who.to_string())]),
+        |it| fill(words.previous_by, &[&time(it.review.until), &context.colleague(&it.who.to_string())]),
     );
     vec![
         Fact::new(words.period, fill(words.from_to, &[&since, &time(report.until)])),
@@ -201,10 +201,10 @@ fn facts(visit: &RequestContext, report: &Report) -> Vec<Fact> {
     ]
 }
 
-fn notes(visit: &RequestContext, report: &Report) -> Vec<String> {
-    let (words, found) = (Words::of(visit.language), &report.anomalies);
+fn notes(context: &RequestContext, report: &Report) -> Vec<String> {
+    let (words, found) = (Words::of(context.language), &report.anomalies);
     let archived = report.unread_archives.map(|it| {
-        fill(words.archived, &[&it.before_leaf.to_string(), &visit.language.time(it.before.map(Timestamp::to_jiff))])
+        fill(words.archived, &[&it.before_leaf.to_string(), &context.language.time(it.before.map(Timestamp::to_jiff))])
     });
     let late = (report.late > 0).then(|| fill(words.late, &[&report.late.to_string()]));
     let too_many = (report.left_out + found.left_out + found.forgotten > 0).then(|| words.too_many.to_owned());
@@ -213,11 +213,11 @@ fn notes(visit: &RequestContext, report: &Report) -> Vec<String> {
     [archived, history, late, ahead, too_many].into_iter().flatten().collect()
 }
 
-fn weeks(visit: &RequestContext, report: &Report) -> Vec<Week> {
+fn weeks(context: &RequestContext, report: &Report) -> Vec<Week> {
     let weeks = report.weeks();
     let most = weeks.iter().map(|(_, week)| week.count).max().unwrap_or(1).max(1);
     let bars = weeks.iter().map(|(monday, week)| Week {
-        label: format!("{} {}", monday.day(), short_month(visit.language.month(monday.month()))),
+        label: format!("{} {}", monday.day(), short_month(context.language.month(monday.month()))),
         count: week.count,
         height: week.count.saturating_mul(BAR_MAX).div_ceil(most),
         to: super::figure::link(&week.figure, &report.selection),

@@ -60,9 +60,9 @@ pub(super) struct AnswerForm {
 }
 
 /// The form with the answers that are possible for this person. The node decides whether an answer is accepted.
-pub(super) fn offer(visit: &RequestContext, ballot: &Ballot) -> Option<AnswerForm> {
-    let (language, words, own) = (visit.language, Words::of(visit.language), visit.person.member);
-    if !ballot.is_open() || visit.person.role != Role::Operator {
+pub(super) fn offer(context: &RequestContext, ballot: &Ballot) -> Option<AnswerForm> {
+    let (language, words, own) = (context.language, Words::of(context.language), context.person.member);
+    if !ballot.is_open() || context.person.role != Role::Operator {
         return None;
     }
     let choices = choices(language, ballot, own, |found| found.beside(&ballot.if_unanswered));
@@ -76,10 +76,10 @@ pub(super) fn offer(visit: &RequestContext, ballot: &Ballot) -> Option<AnswerFor
         return None;
     }
     let items = vec![
-        visit.choices("choice", words.choice, choices).hint(words.as_of_now).into(),
-        visit.field("reason", words.reason).hint(reason_hint).rows(3).into(),
+        context.choices("choice", words.choice, choices).hint(words.as_of_now).into(),
+        context.field("reason", words.reason).hint(reason_hint).rows(3).into(),
     ];
-    let form = visit.form_to(&format!("/ballots/{}", ballot.id));
+    let form = context.form_to(&format!("/ballots/{}", ballot.id));
     let ask = CompleteForm::new(form, items, Confirm::new(language, sentence, words.send));
     Some(AnswerForm {
         title: fill(words.title, &[&language.of_state(own.as_str())]),
@@ -149,16 +149,16 @@ fn answers(language: Language, ballot: &Ballot, own: MemberId) -> Vec<(BallotAns
     answers
 }
 
-pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    let words = Words::of(visit.language);
-    let ballot: BallotId = visit.parsed_id("id")?;
-    let (chosen, reason) = (visit.typed("choice"), visit.typed("reason").to_owned());
+pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    let words = Words::of(context.language);
+    let ballot: BallotId = context.parsed_id("id")?;
+    let (chosen, reason) = (context.typed("choice"), context.typed("reason").to_owned());
     if matches!(chosen, "hold" | "object") && reason.is_empty() {
         return Err(Problem::field("reason", words.why));
     }
-    let correct = visit.typed("correct") == "yes";
+    let correct = context.typed("correct") == "yes";
     let action = match chosen {
-        "notice" => return acknowledge(visit, ballot).await,
+        "notice" => return acknowledge(context, ballot).await,
         "yes" => BallotAction::Vote { choice: list::Choice::Yes, reason, correct },
         "no" => BallotAction::Vote { choice: list::Choice::No, reason, correct },
         "abstain" => BallotAction::Vote { choice: list::Choice::Abstain, reason, correct },
@@ -171,6 +171,7 @@ pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
             None => return Err(Problem::field("choice", words.choose)),
         },
     };
-    let approval = action.ask(visit.node(), ballot).await?;
-    signatures::deferred(visit, format!("/ballots/{ballot}"), approval, |command| action.matches(command, ballot)).await
+    let approval = action.ask(context.node(), ballot).await?;
+    signatures::deferred(context, format!("/ballots/{ballot}"), approval, |command| action.matches(command, ballot))
+        .await
 }

@@ -95,11 +95,11 @@ struct AgendaItem {
 /// The present texts of entries.
 type Texts = HashMap<EntryId, ConsolidatedText>;
 
-pub(super) async fn brief(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let (mut ballot, tabled) = read(visit).await?;
-    let marking = names::from_proposals(visit, std::slice::from_mut(&mut ballot)).await?;
-    let texts = texts_of(visit, std::slice::from_ref(&tabled)).await?;
+pub(super) async fn brief(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let (mut ballot, tabled) = read(context).await?;
+    let marking = names::from_proposals(context, std::slice::from_mut(&mut ballot)).await?;
+    let texts = texts_of(context, std::slice::from_ref(&tabled)).await?;
     let mut sought = Vec::new();
     if let TabledText::Subject(part) = tabled.text() {
         sought.extend(part.measures.iter().map(|measure| language.term("imposes", measure.kind.as_str())));
@@ -117,12 +117,12 @@ pub(super) async fn brief(visit: &RequestContext) -> Result<PageContent, Problem
         Some(Fact::new(words.proposer, language.member(ballot.proposer.as_str()))),
         Some(Fact::new(words.rule, rule(language, &ballot))),
         Fact::several(words.positions, positions),
-        ballot.is_open().then(|| Fact::new(words.deadline, deadline(visit, &ballot))),
+        ballot.is_open().then(|| Fact::new(words.deadline, deadline(context, &ballot))),
         Some(Fact::new(words.next, what_is_next(language, &ballot).join(" "))),
     ];
     let of_subject = of_subject(language, &ballot, &tabled, &texts);
     let after: Vec<Fact> = of_subject.into_iter().chain(after.into_iter().flatten()).collect();
-    let answers = answers(visit, &ballot, &ballot.if_unanswered);
+    let answers = answers(context, &ballot, &ballot.if_unanswered);
     let (title, mut cautions) = (title(language, &ballot, &tabled), cautions(language, &ballot.cautions));
     for (sentences, _) in cautions.iter_mut().flat_map(|caution| &mut caution.details) {
         *sentences = Excerpt::of(sentences, WHY_CHARS).text;
@@ -134,7 +134,7 @@ pub(super) async fn brief(visit: &RequestContext) -> Result<PageContent, Problem
     let cells = cells.flat_map(|cell| [&cell.text, &cell.note]).chain(details);
     let rest = cells.chain(answers.iter().map(|answer| &answer.note)).chain([&who, &title, &title]);
     let room = SHEET_CHARS.saturating_sub(rest.map(|text| text.chars().count()).sum());
-    let translation = translation(visit, &tabled).await?;
+    let translation = translation(context, &tabled).await?;
     let chars_of_each = (room / if translation.is_some() { 2 } else { 1 }).max(WHY_CHARS);
     let excerpts =
         [(words.why.to_owned(), why(language, &tabled))].into_iter().chain(translation).map(|(label, text)| {
@@ -154,17 +154,17 @@ pub(super) async fn brief(visit: &RequestContext) -> Result<PageContent, Problem
         .breadcrumbs(breadcrumbs))
 }
 
-pub(super) async fn agenda(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
+pub(super) async fn agenda(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
     let filter = BallotFilter { open_only: true, ..BallotFilter::default() };
-    let (mut ballots, has_more) = Ballot::list_with_texts(visit.node(), &filter, AGENDA_MAX).await?;
-    ballots.sort_by_key(|ballot| unmet_deadline(visit, ballot).unwrap_or(jiff::Timestamp::MAX));
-    let tabled = ballots.iter().map(|ballot| ballot.tabled(visit.node())).collect::<Result<Vec<_>, _>>()?;
-    let (texts, mut items) = (texts_of(visit, &tabled).await?, Vec::new());
+    let (mut ballots, has_more) = Ballot::list_with_texts(context.node(), &filter, AGENDA_MAX).await?;
+    ballots.sort_by_key(|ballot| unmet_deadline(context, ballot).unwrap_or(jiff::Timestamp::MAX));
+    let tabled = ballots.iter().map(|ballot| ballot.tabled(context.node())).collect::<Result<Vec<_>, _>>()?;
+    let (texts, mut items) = (texts_of(context, &tabled).await?, Vec::new());
     for (ballot, tabled) in ballots.iter().zip(tabled) {
         let labelled = |label: &str, text: &str| fill(words.labelled, &[label, text]);
         let proposer = labelled(words.proposer, language.member(ballot.proposer.as_str()));
-        let deadline = labelled(words.deadline, &deadline(visit, ballot));
+        let deadline = labelled(words.deadline, &deadline(context, ballot));
         let amendment = amendment(ballot, &tabled, &texts);
         let changes = changes(language, amendment.as_ref()).into_iter().flatten();
         let changes = changes.map(|fact| labelled(&fact.label, &in_one_line(&fact)));
@@ -172,7 +172,7 @@ pub(super) async fn agenda(visit: &RequestContext) -> Result<PageContent, Proble
         let silence = (ballot.silence.is_some() || ballot.reverse_silence_until.is_some())
             .then(|| format!("{}. {}", rule(language, ballot), next::sentences(language, ballot).join(" ")))
             .or_else(|| Question::of(ballot).premise(language).map(str::to_owned));
-        let translated = translation(visit, &tabled).await?;
+        let translated = translation(context, &tabled).await?;
         let translated = translated.map(|(label, text)| labelled(&label, &Excerpt::of(text, WHY_CHARS).text));
         let is_final = match tabled.motion() {
             Motion::Merge { entry, into } => Some(brief_subject::is_final(language, entry, into)),
@@ -184,7 +184,7 @@ pub(super) async fn agenda(visit: &RequestContext) -> Result<PageContent, Proble
             why: Excerpt::of(why(language, &tabled), WHY_CHARS).text,
             notes: translated.into_iter().chain(changes).chain(is_final).chain(silence).collect(),
             standing: [vec![proposer, deadline], positions(language, ballot)].concat(),
-            answers: answers(visit, ballot, &Consequences::default()),
+            answers: answers(context, ballot, &Consequences::default()),
         });
     }
     let more = if has_more { fill(words.more, &[&AGENDA_MAX.to_string()]) } else { String::new() };
@@ -201,9 +201,9 @@ fn as_of(language: Language) -> String {
     fill(Words::of(language).as_of, &[&language.time(Some(jiff::Timestamp::now()))])
 }
 
-async fn texts_of(visit: &RequestContext, tabled: &[TabledCommand]) -> Result<Texts, Problem> {
+async fn texts_of(context: &RequestContext, tabled: &[TabledCommand]) -> Result<Texts, Problem> {
     let ids = Vec::from_iter(tabled.iter().flat_map(|it| it.motion().entries()).cloned());
-    let entries = Entry::with_texts(visit.node(), &ids).await?;
+    let entries = Entry::with_texts(context.node(), &ids).await?;
     Ok(entries.into_iter().filter_map(|entry| Some((entry.id.clone(), entry.text().ok()?))).collect())
 }
 
@@ -257,15 +257,15 @@ fn of_subject(language: Language, ballot: &Ballot, tabled: &TabledCommand, texts
 
 /// The tabled statement of case in the reader's language, with its label, if it was written in another.
 async fn translation<'a>(
-    visit: &RequestContext,
+    context: &RequestContext,
     tabled: &'a TabledCommand,
 ) -> Result<Option<(String, &'a str)>, Problem> {
     let TabledText::Subject(part) = tabled.text() else { return Ok(None) };
-    let is_readers = |tag: &Slug| tag.as_str().split('-').next() == Some(visit.language.code());
+    let is_readers = |tag: &Slug| tag.as_str().split('-').next() == Some(context.language.code());
     let found = part.translations.iter().find(|translation| is_readers(&translation.language));
     let Some(found) = found.filter(|_| !part.language.as_ref().is_some_and(is_readers)) else { return Ok(None) };
-    let is_outdated = translations::outdated(visit, part, tabled.motion().entry()).await?.contains(&found);
-    Ok(Some((translation_label(visit.language, found, is_outdated), &found.statement_of_case)))
+    let is_outdated = translations::outdated(context, part, tabled.motion().entry()).await?.contains(&found);
+    Ok(Some((translation_label(context.language, found, is_outdated), &found.statement_of_case)))
 }
 
 /// The authentic text.
@@ -277,17 +277,17 @@ fn why(language: Language, tabled: &TabledCommand) -> &str {
     }
 }
 
-fn deadline(visit: &RequestContext, ballot: &Ballot) -> String {
-    match unmet_deadline(visit, ballot) {
-        Some(due) => visit.language.end(Some(due)),
-        None => Words::of(visit.language).no_deadline.to_owned(),
+fn deadline(context: &RequestContext, ballot: &Ballot) -> String {
+    match unmet_deadline(context, ballot) {
+        Some(due) => context.language.end(Some(due)),
+        None => Words::of(context.language).no_deadline.to_owned(),
     }
 }
 
 /// The deadline for acknowledging is none for a state that has done so.
-fn unmet_deadline(visit: &RequestContext, ballot: &Ballot) -> Option<jiff::Timestamp> {
+fn unmet_deadline(context: &RequestContext, ballot: &Ballot) -> Option<jiff::Timestamp> {
     match &ballot.silence {
-        Some(silence) if !position::is_unanswered(visit, ballot) => {
+        Some(silence) if !position::is_unanswered(context, ballot) => {
             silence.active_holds().filter_map(|hold| hold.until).min().or(silence.complete_time)
         }
         _ => ballot.due_time,
@@ -329,7 +329,7 @@ fn reasons(language: Language, ballot: &Ballot) -> Vec<String> {
 }
 
 /// Only an answer that closes the ballot comes with its consequences, as far as the page has not `told` them.
-fn answers(visit: &RequestContext, ballot: &Ballot, told: &Consequences) -> Vec<Choice> {
+fn answers(context: &RequestContext, ballot: &Ballot, told: &Consequences) -> Vec<Choice> {
     if !ballot.is_open() {
         return Vec::new();
     }
@@ -337,5 +337,5 @@ fn answers(visit: &RequestContext, ballot: &Ballot, told: &Consequences) -> Vec<
         Some(_) => found.beside(told),
         None => Consequences::default(),
     };
-    answer::choices(visit.language, ballot, visit.person.member, to_tell)
+    answer::choices(context.language, ballot, context.person.member, to_tell)
 }

@@ -10,9 +10,9 @@ use crate::server::request_context::RequestContext;
 const OPEN_MAX: usize = 5_000;
 
 /// The open ballots, those with the earliest deadlines first, and whether there are more.
-pub(crate) async fn open_ballots(visit: &RequestContext, name: &str) -> Result<(Vec<Ballot>, bool), Problem> {
+pub(crate) async fn open_ballots(context: &RequestContext, name: &str) -> Result<(Vec<Ballot>, bool), Problem> {
     let filter = BallotFilter { open_only: true, name: name.to_owned(), ..BallotFilter::default() };
-    let (mut ballots, more) = Ballot::list(visit.node(), &filter, OPEN_MAX).await?;
+    let (mut ballots, more) = Ballot::list(context.node(), &filter, OPEN_MAX).await?;
     ballots.sort_by_key(|ballot| (ballot.due_time.is_none(), ballot.due_time));
     Ok((ballots, more))
 }

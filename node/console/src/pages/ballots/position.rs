@@ -90,13 +90,13 @@ pub(in crate::pages) fn of_member(language: Language, ballot: &Ballot, member: M
 }
 
 /// The position of this ministry.
-pub(in crate::pages) fn own(visit: &RequestContext, ballot: &Ballot) -> Cell {
-    of_member(visit.language, ballot, visit.person.member)
+pub(in crate::pages) fn own(context: &RequestContext, ballot: &Ballot) -> Cell {
+    of_member(context.language, ballot, context.person.member)
 }
 
 /// Whether this ministry has neither voted on an open ballot nor acknowledged it, and still can.
-pub(in crate::pages) fn is_unanswered(visit: &RequestContext, ballot: &Ballot) -> bool {
-    let member = visit.person.member;
+pub(in crate::pages) fn is_unanswered(context: &RequestContext, ballot: &Ballot) -> bool {
+    let member = context.person.member;
     ballot.electorate.contains(&member)
         && ballot.vote_of(member).is_none()
         && ballot.silence.as_ref().is_none_or(|it| !it.notice_over && it.acknowledgement_of(member).is_none())

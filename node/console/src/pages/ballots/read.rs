@@ -9,12 +9,12 @@ use crate::messages::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 /// Reads the ballot in the address and checks its text against its id.
-pub(super) async fn read(visit: &RequestContext) -> Result<(Ballot, TabledCommand), Problem> {
-    let ballot = Ballot::find(visit.node(), visit.id("id")).await.map_err(|error| match error {
+pub(super) async fn read(context: &RequestContext) -> Result<(Ballot, TabledCommand), Problem> {
+    let ballot = Ballot::find(context.node(), context.id("id")).await.map_err(|error| match error {
         BallotError::Call(error) => Problem::from(error),
         BallotError::Wrong(error) => Problem::from(error),
     })?;
-    let tabled = ballot.tabled(visit.node())?;
+    let tabled = ballot.tabled(context.node())?;
     Ok((ballot, tabled))
 }
 

@@ -14,14 +14,14 @@ pub(super) fn columns(language: Language) -> [&'static str; 5] {
     [words.what, words.status, words.next, words.own, words.tabled]
 }
 
-pub(super) fn of(visit: &RequestContext, ballot: &Ballot) -> Vec<Cell> {
-    let language = visit.language;
+pub(super) fn of(context: &RequestContext, ballot: &Ballot) -> Vec<Cell> {
+    let language = context.language;
     let proposer = fill(Words::of(language).proposed_by, &[&language.the(ballot.proposer.as_str())]);
     vec![
         Cell::link(title(language, ballot), format!("/ballots/{}", ballot.id)).note(proposer),
         position::status(language, ballot),
         Cell::from(next::sentences(language, ballot).join(" ")).sorted_by(urgency(ballot)),
-        position::own(visit, ballot),
+        position::own(context, ballot),
         language.time(ballot.table_time).into(),
     ]
 }

@@ -88,25 +88,25 @@ struct BallotPage {
     brief: Cell,
 }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let (mut ballot, tabled) = read(visit).await?;
-    let marking = names::from_proposals(visit, std::slice::from_mut(&mut ballot)).await?;
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let (mut ballot, tabled) = read(context).await?;
+    let marking = names::from_proposals(context, std::slice::from_mut(&mut ballot)).await?;
     let (mut case, statement) = match tabled.text() {
         TabledText::Subject(part) => (Some(Case::new(language, part)), String::new()),
         TabledText::Statement(statement) => (None, statement.statement.clone()),
         TabledText::Missing => (None, String::new()),
     };
-    name_links(visit, Vec::from_iter(&mut case)).await?;
-    translations::mark_outdated(visit, Vec::from_iter(&mut case), tabled.motion().entry()).await?;
+    name_links(context, Vec::from_iter(&mut case)).await?;
+    translations::mark_outdated(context, Vec::from_iter(&mut case), tabled.motion().entry()).await?;
     let changes = match (tabled.motion(), tabled.text()) {
         (Motion::Amend { entry, .. }, TabledText::Subject(part)) if ballot.is_open() => {
-            let now = Entry::get(visit.node(), entry).await?.text().ok();
+            let now = Entry::get(context.node(), entry).await?.text().ok();
             now.map(|now| TextChange::of(language, &Amendment::new(now, PublicPart::clone(part))).table(words.changes))
         }
         _ => None,
     };
-    let merger = Box::pin(SideBySide::of_merger(visit, ballot.is_open().then(|| tabled.motion()))).await?;
+    let merger = Box::pin(SideBySide::of_merger(context, ballot.is_open().then(|| tabled.motion()))).await?;
     // New keys and members are shown with all details, because they decide whom the states will trust.
     let has_keys = matches!(tabled.motion(), Motion::Admit { .. } | Motion::ReplaceKeys { .. });
     let exactly = ballot.motion_json.as_ref().filter(|_| has_keys).map(facts_of).unwrap_or_default();
@@ -140,16 +140,16 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
         changes,
         merger,
         exactly,
-        states: visit.listing(Table::new(language, words.states, &[words.state, words.position], states.collect())),
+        states: context.listing(Table::new(language, words.states, &[words.state, words.position], states.collect())),
         events: events(language, &ballot),
-        answer_form: answer::offer(visit, &ballot),
+        answer_form: answer::offer(context, &ballot),
         brief: Cell::button(super::words::Words::of(language).brief, format!("/ballots/{}/brief", ballot.id)),
     };
     PageContent::new(title(language, &ballot, &tabled), marking, &page)?
         .caption(words.caption)
         .cautions(cautions(language, &ballot.cautions))
         .status(position::status(language, &ballot))
-        .with_undecided(visit, ballot.id)
+        .with_undecided(context, ballot.id)
         .await
 }
 

@@ -45,10 +45,10 @@ fn note<'a>(language: Language, first: &Ballot, all: impl Iterator<Item = &'a Ba
 }
 
 /// The row of a group in the list of open ballots.
-pub(super) fn row_of(visit: &RequestContext, group: &[Ballot]) -> Option<Vec<Cell>> {
-    let (language, words, first) = (visit.language, Words::of(visit.language), group.first()?);
+pub(super) fn row_of(context: &RequestContext, group: &[Ballot]) -> Option<Vec<Cell>> {
+    let (language, words, first) = (context.language, Words::of(context.language), group.first()?);
     if group.len() == 1 {
-        return Some(row::of(visit, first));
+        return Some(row::of(context, first));
     }
     let next = match group.iter().filter_map(|ballot| ballot.due_time).min() {
         Some(due) => fill(words.first_due, &[&language.end(Some(due))]),
@@ -59,7 +59,7 @@ pub(super) fn row_of(visit: &RequestContext, group: &[Ballot]) -> Option<Vec<Cel
         0 => String::new(),
         count => fill(words.held, &[&count.to_string()]),
     };
-    let own = match group.iter().filter(|ballot| position::is_unanswered(visit, ballot)).count() {
+    let own = match group.iter().filter(|ballot| position::is_unanswered(context, ballot)).count() {
         0 => Cell::tag(words.answered, Tone::Neutral),
         count => Cell::tag(fill(words.unanswered, &[&count.to_string()]), Tone::Waiting),
     };
@@ -75,11 +75,11 @@ pub(super) fn row_of(visit: &RequestContext, group: &[Ballot]) -> Option<Vec<Cel
 }
 
 /// Whether it is of this class, and waits for this person's answer.
-pub(super) fn can_answer_in_set(visit: &RequestContext, ballot: &Ballot, class: BallotClass) -> bool {
-    visit.person.role == Role::Operator
+pub(super) fn can_answer_in_set(context: &RequestContext, ballot: &Ballot, class: BallotClass) -> bool {
+    context.person.role == Role::Operator
         && ballot.is_open()
         && ballot.class() == Some(class)
-        && position::is_unanswered(visit, ballot)
+        && position::is_unanswered(context, ballot)
 }
 
 #[derive(Template)]
@@ -92,25 +92,25 @@ struct Together {
 }
 
 /// The open ballots that were tabled together with the one in the address, which may be closed.
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words, shared) =
-        (visit.language, Words::of(visit.language), super::words::Words::of(visit.language));
-    let (named, _) = read(visit).await?;
+        (context.language, Words::of(context.language), super::words::Words::of(context.language));
+    let (named, _) = read(context).await?;
     let (id, proposer, class) = (named.id, named.proposer, named.class().unwrap_or(BallotClass::Listings));
     let path = if class == BallotClass::Delistings { "/sets/delisting-votes" } else { "/sets/votes" };
-    let (mut ballots, _) = open_ballots(visit, "").await?;
+    let (mut ballots, _) = open_ballots(context, "").await?;
     if ballots.iter().all(|ballot| ballot.id != id) {
         ballots.push(named);
     }
     let mut group = groups(ballots).into_iter().find(|group| group.iter().any(|it| it.id == id)).unwrap_or_default();
     group.retain(Ballot::is_open);
-    group.sort_by_cached_key(|ballot| (!position::is_unanswered(visit, ballot), ballot.subject.clone()));
-    let can_answer = group.iter().any(|ballot| can_answer_in_set(visit, ballot, class));
-    let rows = group.iter().map(|ballot| row::of(visit, ballot)).collect();
+    group.sort_by_cached_key(|ballot| (!position::is_unanswered(context, ballot), ballot.subject.clone()));
+    let can_answer = group.iter().any(|ballot| can_answer_in_set(context, ballot, class));
+    let rows = group.iter().map(|ballot| row::of(context, ballot)).collect();
     let page = Together {
         intro: fill(words.intro, &[&language.the(proposer.as_str())]),
         answer_many: can_answer.then(|| Cell::button(shared.answer_many, format!("{path}?from={proposer}"))),
-        ballots: visit.listing(Table::new(language, words.caption, &row::columns(language), rows)),
+        ballots: context.listing(Table::new(language, words.caption, &row::columns(language), rows)),
     };
     PageContent::new(words.title, HighestMarking::of_ballots(&group), &page)
 }

@@ -88,9 +88,9 @@ fn name(entry: &Entry) -> Cell {
     Cell::link(if entry.subject.is_empty() { &id } else { &entry.subject }, format!("/list/{id}")).note(&id)
 }
 
-fn measures(visit: &RequestContext, entry: &Entry) -> Cell {
-    let words = Words::of(visit.language);
-    match (entry.measures_of(visit.person.member).next(), entry.measures.iter().all(|it| it.status.is_over())) {
+fn measures(context: &RequestContext, entry: &Entry) -> Cell {
+    let words = Words::of(context.language);
+    match (entry.measures_of(context.person.member).next(), entry.measures.iter().all(|it| it.status.is_over())) {
         (Some(_), _) => Cell::tag(words.own, Tone::Active),
         (None, false) => Cell::tag(words.others, Tone::Neutral),
         (None, true) if entry.measures.is_empty() => Cell::tag(words.none, Tone::Neutral),
@@ -108,42 +108,43 @@ fn table(language: Language, caption: &'static str, rows: Vec<Vec<Cell>>) -> Tab
 }
 
 /// With `?due=yes`, only the entries whose review is a task. With `?kind=…`, only those with such a gap.
-pub(super) async fn choose(visit: &RequestContext, purpose: Purpose) -> Result<PageContent, Problem> {
-    let (language, words, is_due) = (visit.language, Words::of(visit.language), visit.query_value("due") == "yes");
-    let (mut entries, has_more) = Entry::list(visit.node(), &EntryFilter::default(), ENTRIES_MAX).await?;
+pub(super) async fn choose(context: &RequestContext, purpose: Purpose) -> Result<PageContent, Problem> {
+    let (language, words, is_due) =
+        (context.language, Words::of(context.language), context.query_value("due") == "yes");
+    let (mut entries, has_more) = Entry::list(context.node(), &EntryFilter::default(), ENTRIES_MAX).await?;
     if is_due {
-        let due = BTreeSet::from_iter(Tasks::reviews(visit.node()).await?);
+        let due = BTreeSet::from_iter(Tasks::reviews(context.node()).await?);
         entries.retain(|entry| due.contains(&entry.id));
     }
-    if !visit.query_value(gaps::KIND).is_empty() {
-        let with_gap = gaps::entries_to_review(visit).await?;
+    if !context.query_value(gaps::KIND).is_empty() {
+        let with_gap = gaps::entries_to_review(context).await?;
         entries.retain(|entry| with_gap.contains(&entry.id));
     }
     let (kind, intro) = match purpose {
         Purpose::Review => (ApprovalKind::Review, words.review_intro),
         Purpose::Delist => (ApprovalKind::Motion, words.delist_intro),
     };
-    let pending = pending(visit, kind).await?;
+    let pending = pending(context, kind).await?;
     let rows = entries.iter().map(|entry| match entry.id.to_string() {
         id if pending.contains(&id) => row(language, entry, name(entry), pending_tag(language)),
-        id => row(language, entry, name(entry).tick(IDS, id, false), measures(visit, entry)),
+        id => row(language, entry, name(entry).tick(IDS, id, false), measures(context, entry)),
     });
     let table = table(language, if is_due { words.caption_due } else { words.caption }, rows.collect());
-    PageContent::new(purpose.title(language), HighestMarking::default(), &Choose::new(visit, intro, table, has_more))
+    PageContent::new(purpose.title(language), HighestMarking::default(), &Choose::new(context, intro, table, has_more))
 }
 
 pub(super) async fn check(
-    visit: &RequestContext,
+    context: &RequestContext,
     purpose: Purpose,
     selection: &Selection<'_>,
 ) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
+    let (language, words) = (context.language, Words::of(context.language));
     let ids: Vec<EntryId> = selection.offered.iter().filter_map(|id| id.parse().ok()).collect();
     let (mut rows, mut taken) = (Vec::new(), Vec::new());
-    for entry in Entry::several(visit.node(), &ids).await?.iter().filter(|entry| entry.is_listed()) {
+    for entry in Entry::several(context.node(), &ids).await?.iter().filter(|entry| entry.is_listed()) {
         let id = entry.id.to_string();
         match entry.needs_own_review().filter(|_| purpose == Purpose::Review && selection.is_filter) {
-            None => taken.push(row(language, entry, selection.tick(name(entry), &id), measures(visit, entry))),
+            None => taken.push(row(language, entry, selection.tick(name(entry), &id), measures(context, entry))),
             code => {
                 let why = Cell::tag(cautions::kind(language, &Coded { code, english: String::new() }), Tone::Alarm);
                 rows.push(row(language, entry, name(entry).tick(IDS, id, false), why.note(words.tick_it)));
@@ -153,39 +154,39 @@ pub(super) async fn check(
     let has_left_out = !rows.is_empty();
     rows.extend(taken);
     let (title, sentence, items) = match purpose {
-        Purpose::Review => (words.review_check, words.review_sentence, review_reasons::fields(visit)),
+        Purpose::Review => (words.review_check, words.review_sentence, review_reasons::fields(context)),
         Purpose::Delist => {
             let grounds =
                 grounds().map(|ground| Choice::new(ground.as_str(), language.term("ground", ground.as_str())));
-            let ground = visit.choices("ground", words.ground, grounds.collect());
-            let statement = visit.field("statement", words.statement).rows(6);
+            let ground = context.choices("ground", words.ground, grounds.collect());
+            let statement = context.field("statement", words.statement).rows(6);
             (words.delist_check, words.delist_sentence, vec![ground.into(), statement.into()])
         }
     };
     let confirm = Confirm::new(language, sentence, words.send);
-    let page = Check::new(visit, selection, table(language, words.caption, rows), items, confirm);
-    PageContent::new(title, marking::chosen(visit), &if has_left_out { page.unfolded() } else { page })
+    let page = Check::new(context, selection, table(language, words.caption, rows), items, confirm);
+    PageContent::new(title, marking::chosen(context), &if has_left_out { page.unfolded() } else { page })
 }
 
 fn grounds() -> impl Iterator<Item = Ground> {
     Ground::ALL.into_iter().filter(|ground| !ground.annuls())
 }
 
-pub(super) async fn review(visit: &RequestContext, selection: &Selection<'_>) -> Result<Done, Problem> {
+pub(super) async fn review(context: &RequestContext, selection: &Selection<'_>) -> Result<Done, Problem> {
     let entries: Vec<EntryId> = selection.ids()?;
-    let requested = RequestedBatch::review(visit.node(), &entries, Some(review_reasons::typed(visit)?)).await?;
+    let requested = RequestedBatch::review(context.node(), &entries, Some(review_reasons::typed(context)?)).await?;
     let is_asked = |it: &ToSign| matches!(&it.command, Command::Review(review) if entries.contains(&review.entry));
-    Box::pin(report::requested(visit, requested, is_asked)).await
+    Box::pin(report::requested(context, requested, is_asked)).await
 }
 
-pub(super) async fn delist(visit: &RequestContext, selection: &Selection<'_>) -> Result<Done, Problem> {
-    let (words, statement) = (Words::of(visit.language), visit.typed("statement"));
-    let ground = grounds().find(|ground| ground.as_str() == visit.typed("ground"));
+pub(super) async fn delist(context: &RequestContext, selection: &Selection<'_>) -> Result<Done, Problem> {
+    let (words, statement) = (Words::of(context.language), context.typed("statement"));
+    let ground = grounds().find(|ground| ground.as_str() == context.typed("ground"));
     let ground = ground.ok_or_else(|| Problem::field("ground", words.choose))?;
     if statement.is_empty() {
         return Err(Problem::field("statement", words.write));
     }
     let entries: Vec<EntryId> = selection.ids()?;
-    let requested = RequestedBatch::delist(visit.node(), &entries, ground, statement).await?;
-    Box::pin(report::requested(visit, requested, |it| it.delists(&entries, ground, statement))).await
+    let requested = RequestedBatch::delist(context.node(), &entries, ground, statement).await?;
+    Box::pin(report::requested(context, requested, |it| it.delists(&entries, ground, statement))).await
 }

@@ -43,15 +43,15 @@ pub(super) fn title(language: Language) -> &'static str {
 
 /// `tick` adds the tick to an entry's name. `is_pending` says whether a measure on the entry with this id awaits approval.
 fn table(
-    visit: &RequestContext,
+    context: &RequestContext,
     entries: &[Entry],
     tick: impl Fn(Cell, &str) -> Cell,
     is_pending: impl Fn(&str) -> bool,
 ) -> Table {
-    let (language, words) = (visit.language, Words::of(visit.language));
+    let (language, words) = (context.language, Words::of(context.language));
     let rows = entries.iter().map(|entry| {
         let id = entry.id.to_string();
-        let acts: Vec<&str> = entry.measures_of(visit.person.member).map(|it| it.legal_act.as_str()).collect();
+        let acts: Vec<&str> = entry.measures_of(context.person.member).map(|it| it.legal_act.as_str()).collect();
         let own = if is_pending(&id) {
             pending_tag(language)
         } else if acts.is_empty() {
@@ -70,30 +70,30 @@ fn table(
     Table::new(language, words.caption, &[words.name, words.own, words.proposer, words.listed], rows.collect())
 }
 
-pub(super) async fn choose(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let words = Words::of(visit.language);
-    let (entries, has_more) = Entry::list(visit.node(), &EntryFilter::default(), ENTRIES_MAX).await?;
-    let pending = pending(visit, ApprovalKind::Measure).await?;
+pub(super) async fn choose(context: &RequestContext) -> Result<PageContent, Problem> {
+    let words = Words::of(context.language);
+    let (entries, has_more) = Entry::list(context.node(), &EntryFilter::default(), ENTRIES_MAX).await?;
+    let pending = pending(context, ApprovalKind::Measure).await?;
     let tick = |name: Cell, id: &str| if pending.contains(id) { name } else { name.tick(IDS, id, false) };
-    let table = table(visit, &entries, tick, |id| pending.contains(id));
-    PageContent::new(words.title, HighestMarking::default(), &Choose::new(visit, words.intro, table, has_more))
+    let table = table(context, &entries, tick, |id| pending.contains(id));
+    PageContent::new(words.title, HighestMarking::default(), &Choose::new(context, words.intro, table, has_more))
 }
 
-pub(super) async fn check(visit: &RequestContext, selection: &Selection<'_>) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
+pub(super) async fn check(context: &RequestContext, selection: &Selection<'_>) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
     let ids: Vec<EntryId> = selection.offered.iter().filter_map(|id| id.parse().ok()).collect();
-    let mut entries = Entry::several(visit.node(), &ids).await?;
+    let mut entries = Entry::several(context.node(), &ids).await?;
     entries.retain(Entry::is_listed);
-    let programme = attach::programme(visit, &entries).await?;
-    let table = table(visit, &entries, |name, id| selection.tick(name, id), |_| false);
+    let programme = attach::programme(context, &entries).await?;
+    let table = table(context, &entries, |name, id| selection.tick(name, id), |_| false);
     let confirm = Confirm::new(language, words.sentence, words.send);
-    let page = Check::new(visit, selection, table, attach::fields(visit, &[], programme), confirm);
+    let page = Check::new(context, selection, table, attach::fields(context, &[], programme), confirm);
     PageContent::new(words.check, HighestMarking::default(), &page)
 }
 
-pub(super) async fn request(visit: &RequestContext, selection: &Selection<'_>) -> Result<Done, Problem> {
+pub(super) async fn request(context: &RequestContext, selection: &Selection<'_>) -> Result<Done, Problem> {
     // A number on the national list names one subject.
-    let measure = Measure { reference: None, ..attach::typed_measure(visit)? };
+    let measure = Measure { reference: None, ..attach::typed_measure(context)? };
     // The node would leave out every entry, and the form would be lost.
     let mut violations = Violations::default();
     measure.check_new("measure", &mut violations);
@@ -105,7 +105,7 @@ pub(super) async fn request(visit: &RequestContext, selection: &Selection<'_>) -
     };
     let measures: BTreeMap<EntryId, Measure> =
         selection.ids()?.into_iter().map(with_id).collect::<Result<_, Problem>>()?;
-    let requested = answer::measure::attach_all(visit.node(), &measures).await?;
+    let requested = answer::measure::attach_all(context.node(), &measures).await?;
     let is_asked = |command: &Command| matches!(command, Command::AttachMeasure(it) if measures.get(&it.entry) == Some(&it.measure));
-    Box::pin(report::requested(visit, requested, |it| is_asked(&it.command))).await
+    Box::pin(report::requested(context, requested, |it| is_asked(&it.command))).await
 }

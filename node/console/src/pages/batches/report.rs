@@ -49,49 +49,49 @@ pub(in crate::pages) fn sign_by_command(language: Language, approval: &Approval)
 
 /// If the author must sign too, this signs each command, after `is_asked` has confirmed that it is a requested one.
 pub(in crate::pages) async fn requested(
-    visit: &RequestContext,
+    context: &RequestContext,
     set: RequestedBatch,
     is_asked: impl Fn(&ToSign) -> bool + Send,
 ) -> Result<Done, Problem> {
-    let words = Words::of(visit.language);
+    let words = Words::of(context.language);
     let Some(approval) = &set.approval else {
-        return left_out(visit, words.nothing.to_owned(), None, &set.left_out).await;
+        return left_out(context, words.nothing.to_owned(), None, &set.left_out).await;
     };
-    let mut message = fill(words.requested, &[&visit.approval(approval).await]);
+    let mut message = fill(words.requested, &[&context.approval(approval).await]);
     if approval.needs_signature() && approval.state == ApprovalState::Pending {
-        message = format!("{message} {}", Box::pin(sign(visit, approval, is_asked)).await?);
+        message = format!("{message} {}", Box::pin(sign(context, approval, is_asked)).await?);
     }
     if set.left_out.is_empty() {
         return Ok(Done::new(format!("/approvals/{}", approval.id), message).marked(&approval.banner));
     }
-    left_out(visit, message, Some(approval), &set.left_out).await
+    left_out(context, message, Some(approval), &set.left_out).await
 }
 
 /// Returns the sentence that says whether it is signed.
 async fn sign(
-    visit: &RequestContext,
+    context: &RequestContext,
     approval: &Approval,
     is_asked: impl Fn(&ToSign) -> bool + Send,
 ) -> Result<String, Problem> {
-    let words = Words::of(visit.language);
-    if visit.is_served_by_node() || visit.node().signing_key().is_none() {
-        return Ok(sign_by_command(visit.language, approval));
+    let words = Words::of(context.language);
+    if context.is_served_by_node() || context.node().signing_key().is_none() {
+        return Ok(sign_by_command(context.language, approval));
     }
-    let items = BatchItem::all(visit.node(), &approval.id).await?;
-    let to_sign = batch_signatures::check(visit, approval, items, BTreeSet::new()).await?;
+    let items = BatchItem::all(context.node(), &approval.id).await?;
+    let to_sign = batch_signatures::check(context, approval, items, BTreeSet::new()).await?;
     if let Some((_, other)) = to_sign.commands().iter().find(|(_, it)| !is_asked(it)) {
-        return Err(Problem::NotProved(fill(words.other, &[&visit.language.signed(other)])));
+        return Err(Problem::NotProved(fill(words.other, &[&context.language.signed(other)])));
     }
     if to_sign.commands().is_empty() {
         return Ok(String::new());
     }
-    let signatures = batch_signatures::sign(visit, to_sign).await?;
-    Approval::sign_set(visit.node(), &approval.id, &signatures).await?;
+    let signatures = batch_signatures::sign(context, to_sign).await?;
+    Approval::sign_set(context.node(), &approval.id, &signatures).await?;
     Ok(words.signed.to_owned())
 }
 
-pub(super) async fn acknowledged(visit: &RequestContext, answer: &AcknowledgeResult) -> Result<Done, Problem> {
-    let words = Words::of(visit.language);
+pub(super) async fn acknowledged(context: &RequestContext, answer: &AcknowledgeResult) -> Result<Done, Problem> {
+    let words = Words::of(context.language);
     let message = match answer.acknowledged.len() {
         0 => words.nothing.to_owned(),
         count => fill(words.acknowledged, &[&count.to_string()]),
@@ -99,19 +99,19 @@ pub(super) async fn acknowledged(visit: &RequestContext, answer: &AcknowledgeRes
     if answer.left_out.is_empty() {
         return Ok(Done::new("/ballots", message));
     }
-    left_out(visit, message, None, &answer.left_out).await
+    left_out(context, message, None, &answer.left_out).await
 }
 
 /// The node does not keep what it left out, so the answer to the form is the only page that can list it.
 async fn left_out(
-    visit: &RequestContext,
+    context: &RequestContext,
     message: String,
     approval: Option<&Approval>,
     items: &[LeftOut],
 ) -> Result<Done, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
+    let (language, words) = (context.language, Words::of(context.language));
     let proposals: Vec<RecordId> = items.iter().filter_map(|item| item.id.parse().ok()).collect();
-    let titles = Titles::get(visit.node(), proposals).await?;
+    let titles = Titles::get(context.node(), proposals).await?;
     let rows = items.iter().map(|item| {
         let name = if item.name.is_empty() { &item.id } else { &item.name };
         vec![Cell::link(name, address_of(&item.id)), why(language, item).into()]
@@ -119,7 +119,7 @@ async fn left_out(
     let request = approval.map(|approval| Cell::link(words.approval, format!("/approvals/{}", approval.id)));
     let page = Report {
         message,
-        links: request.into_iter().chain([Cell::link(words.again, &visit.path)]).collect(),
+        links: request.into_iter().chain([Cell::link(words.again, &context.path)]).collect(),
         table: Table::new(language, words.caption, &[words.item, words.why], rows.collect()),
     };
     let title = fill(words.title, &[&items.len().to_string()]);

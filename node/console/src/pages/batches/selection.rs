@@ -52,11 +52,11 @@ pub(in crate::pages) struct Selection<'a> {
 
 impl<'a> Selection<'a> {
     /// INVARIANT: "all" is what the page showed, and never includes an item that has arrived since.
-    pub(in crate::pages) fn of(visit: &'a RequestContext) -> Self {
-        let all: BTreeSet<&str> = visit.typed("all").split(',').filter(|value| !value.is_empty()).collect();
-        let ticked: BTreeSet<&str> = visit.typed.all(IDS).collect();
-        let began_as_filter = !visit.typed("filtered").is_empty();
-        match visit.typed("go") {
+    pub(in crate::pages) fn of(context: &'a RequestContext) -> Self {
+        let all: BTreeSet<&str> = context.typed("all").split(',').filter(|value| !value.is_empty()).collect();
+        let ticked: BTreeSet<&str> = context.typed.all(IDS).collect();
+        let began_as_filter = !context.typed("filtered").is_empty();
+        match context.typed("go") {
             "confirm" => Self { offered: all, ticked, is_confirmed: true, is_filter: false, began_as_filter },
             "all" => {
                 Self { offered: all.clone(), ticked: all, is_confirmed: false, is_filter: true, began_as_filter: true }
@@ -98,9 +98,12 @@ impl<'a> Selection<'a> {
 }
 
 /// The ids of the proposals, ballots or entries for which a request of this kind awaits approval.
-pub(in crate::pages) async fn pending(visit: &RequestContext, kind: ApprovalKind) -> Result<HashSet<String>, Problem> {
+pub(in crate::pages) async fn pending(
+    context: &RequestContext,
+    kind: ApprovalKind,
+) -> Result<HashSet<String>, Problem> {
     let (approvals, _) =
-        Approval::list_without_names(visit.node(), &ApprovalFilter { decided: false, about: None }, PENDING_MAX)
+        Approval::list_without_names(context.node(), &ApprovalFilter { decided: false, about: None }, PENDING_MAX)
             .await?;
     let is_open = |it: &Approval| matches!(it.state, ApprovalState::Pending | ApprovalState::Running);
     let open = approvals.into_iter().filter(|it| it.kind == Some(kind) && is_open(it) && !it.has_lapsed());
@@ -127,20 +130,25 @@ pub(in crate::pages) struct Choose {
 
 impl Choose {
     /// Rows without a tick cannot be chosen.
-    pub(in crate::pages) fn new(visit: &RequestContext, intro: &'static str, mut table: Table, has_more: bool) -> Self {
+    pub(in crate::pages) fn new(
+        context: &RequestContext,
+        intro: &'static str,
+        mut table: Table,
+        has_more: bool,
+    ) -> Self {
         // A form that is shown again, as in another language, keeps its ticks.
-        let ticked: HashSet<&str> = visit.typed.all(IDS).collect();
+        let ticked: HashSet<&str> = context.typed.all(IDS).collect();
         for tick in table.rows.iter_mut().flatten().filter_map(|cell| cell.tick.as_mut()) {
             tick.is_ticked |= ticked.contains(tick.value.as_str());
         }
-        let words = Words::of(visit.language);
-        let listing = visit.listing(table);
+        let words = Words::of(context.language);
+        let listing = context.listing(table);
         let all: Vec<&str> = listing.matching.iter().take(BatchAction::ITEMS_MAX).map(String::as_str).collect();
         let button = if all.len() < listing.matching.len() { words.first } else { words.all };
         let (all_button, all) = (fill(button, &[&all.len().to_string()]), all.join(","));
         // After an error, the page has the same filter.
-        let form = Form { action: address(&visit.path, visit.query.iter()), ..visit.form() };
-        Self { words, intro, has_more, ticks: visit.field(IDS, words.label), listing, form, all, all_button }
+        let form = Form { action: address(&context.path, context.query.iter()), ..context.form() };
+        Self { words, intro, has_more, ticks: context.field(IDS, words.label), listing, form, all, all_button }
     }
 }
 
@@ -163,18 +171,18 @@ pub(in crate::pages) struct Check {
 
 impl Check {
     pub(in crate::pages) fn new(
-        visit: &RequestContext,
+        context: &RequestContext,
         selection: &Selection<'_>,
         table: Table,
         items: Vec<Item>,
         confirm: Confirm,
     ) -> Self {
-        let (words, rows) = (Words::of(visit.language), table.rows.len());
-        let (ticks, gone) = (visit.field(IDS, words.label), selection.offered.len().saturating_sub(rows));
+        let (words, rows) = (Words::of(context.language), table.rows.len());
+        let (ticks, gone) = (context.field(IDS, words.label), selection.offered.len().saturating_sub(rows));
         Self {
             words,
             gone: if gone == 0 { String::new() } else { fill(words.gone, &[&gone.to_string()]) },
-            form: visit.form(),
+            form: context.form(),
             all: Vec::from_iter(selection.offered.iter().copied()).join(","),
             began_as_filter: selection.began_as_filter,
             summary: fill(words.selected, &[&rows.to_string()]),
@@ -187,8 +195,8 @@ impl Check {
     }
 
     /// Keeps a value after `?` for the request.
-    pub(in crate::pages) fn keeping(mut self, visit: &RequestContext, name: &str) -> Self {
-        self.form.action = address(&visit.path, visit.query.iter().filter(|(asked, _)| *asked == name));
+    pub(in crate::pages) fn keeping(mut self, context: &RequestContext, name: &str) -> Self {
+        self.form.action = address(&context.path, context.query.iter().filter(|(asked, _)| *asked == name));
         self
     }
 

@@ -51,9 +51,9 @@ pub(super) fn title(language: Language) -> &'static str {
 }
 
 /// This ministry's proposals without a ballot that is open or has adopted them, and whether there are more.
-async fn proposals(visit: &RequestContext) -> Result<(Vec<Record>, bool), Problem> {
+async fn proposals(context: &RequestContext) -> Result<(Vec<Record>, bool), Problem> {
     let filter = RecordFilter { has_ballot: Some(false), ..RecordFilter::of_kind(RecordKind::Proposal) };
-    let (mut records, has_more) = Record::list(visit.node(), &filter, PROPOSALS_MAX).await?;
+    let (mut records, has_more) = Record::list(context.node(), &filter, PROPOSALS_MAX).await?;
     records.retain(|it| matches!(it.state, RecordState::Draft | RecordState::Shared | RecordState::Tabled));
     Ok((records, has_more))
 }
@@ -84,9 +84,9 @@ fn table(language: Language, rows: Vec<Vec<Cell>>) -> Table {
     Table::new(language, words.caption, &[words.proposal, words.status, words.marking, words.changed], rows)
 }
 
-pub(super) async fn choose(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let ((records, has_more), pending) = futures::try_join!(proposals(visit), pending(visit, ApprovalKind::Table))?;
+pub(super) async fn choose(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let ((records, has_more), pending) = futures::try_join!(proposals(context), pending(context, ApprovalKind::Table))?;
     let rows = records.iter().map(|record| {
         if pending.contains(&record.id.to_string()) {
             return row(language, record, name(language, record), pending_tag(language));
@@ -95,7 +95,7 @@ pub(super) async fn choose(visit: &RequestContext) -> Result<PageContent, Proble
         let name = name(language, record).tick(IDS, format!("{}_{}", record.id, record.etag), false);
         row(language, record, name, status(language, record))
     });
-    let page = Choose::new(visit, words.intro, table(language, rows.collect()), has_more);
+    let page = Choose::new(context, words.intro, table(language, rows.collect()), has_more);
     PageContent::new(words.title, HighestMarking::of(records.iter().map(|it| it.banner.as_str())), &page)
 }
 
@@ -105,17 +105,17 @@ fn version(value: &str) -> Option<(RecordId, VersionId)> {
     Some((id.parse().ok()?, version.parse().ok()?))
 }
 
-pub(super) async fn check(visit: &RequestContext, selection: &Selection<'_>) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
+pub(super) async fn check(context: &RequestContext, selection: &Selection<'_>) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
     let values: BTreeMap<RecordId, &str> =
         selection.offered.iter().filter_map(|value| Some((version(value)?.0, *value))).collect();
-    let (mut records, _) = proposals(visit).await?;
+    let (mut records, _) = proposals(context).await?;
     records.retain(|record| values.contains_key(&record.id));
     let (filtered, mixed) =
-        (FilteredDrafts::records(&records).for_tabling(), MixedText::list(visit.node(), None).await?);
+        (FilteredDrafts::records(&records).for_tabling(), MixedText::list(context.node(), None).await?);
     if selection.is_filter {
         let higher = records.iter().filter(|it| filtered.record(it) == Some(NeedsItsId::HigherMarking));
-        FilteredDrafts::remember(visit.node(), &Vec::from_iter(higher.map(|it| it.id))).await?;
+        FilteredDrafts::remember(context.node(), &Vec::from_iter(higher.map(|it| it.id))).await?;
     }
     let mut rows: Vec<(bool, Vec<Cell>)> = Vec::new();
     for (record, value) in records.iter().filter_map(|record| Some((record, *values.get(&record.id)?))) {
@@ -139,16 +139,16 @@ pub(super) async fn check(visit: &RequestContext, selection: &Selection<'_>) -> 
     let has_left_out = rows.first().is_some_and(|(is_taken, _)| !is_taken);
     let rows = rows.into_iter().map(|(_, row)| row);
     let confirm = Confirm::new(language, words.sentence, words.send);
-    let page = Check::new(visit, selection, table(language, rows.collect()), Vec::new(), confirm);
+    let page = Check::new(context, selection, table(language, rows.collect()), Vec::new(), confirm);
     let page = if has_left_out { page.unfolded() } else { page };
     PageContent::new(words.check, HighestMarking::of(records.iter().map(|it| it.banner.as_str())), &page)
 }
 
-pub(super) async fn request(visit: &RequestContext, selection: &Selection<'_>) -> Result<Done, Problem> {
+pub(super) async fn request(context: &RequestContext, selection: &Selection<'_>) -> Result<Done, Problem> {
     let proposals = selection.ticked.iter().map(|value| version(value).map(|(id, version)| (id, Some(version))));
     let proposals: Vec<_> = proposals.collect::<Option<_>>().ok_or(Problem::Missing)?;
-    let requested = RequestedBatch::table(visit.node(), &proposals, selection.began_as_filter).await?;
+    let requested = RequestedBatch::table(context.node(), &proposals, selection.began_as_filter).await?;
     let asked: BTreeSet<RecordId> = proposals.iter().map(|(id, _)| *id).collect();
     let is_asked = |command: &Command| matches!(command, Command::Table(table) if table.motion.proposal().is_some_and(|id| asked.contains(&id)));
-    Box::pin(report::requested(visit, requested, |it| is_asked(&it.command))).await
+    Box::pin(report::requested(context, requested, |it| is_asked(&it.command))).await
 }

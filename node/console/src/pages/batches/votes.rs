@@ -62,8 +62,8 @@ pub(super) fn title(language: Language, class: BallotClass) -> &'static str {
     if class == BallotClass::Delistings { words.title_delistings } else { words.title }
 }
 
-fn class(visit: &RequestContext) -> BallotClass {
-    BallotClass::new(visit.path == DELISTINGS_PATH)
+fn class(context: &RequestContext) -> BallotClass {
+    BallotClass::new(context.path == DELISTINGS_PATH)
 }
 
 /// Each answer with its value in the form and its label.
@@ -77,26 +77,26 @@ fn answers(words: &Words) -> [(BallotAnswer, &'static str, &'static str); 4] {
     ]
 }
 
-fn can_be_answered(visit: &RequestContext, ballot: &Ballot) -> bool {
-    let own = visit.person.member;
-    ballot.class() == Some(class(visit)) && ballot.electorate.contains(&own) && ballot.vote_of(own).is_none()
+fn can_be_answered(context: &RequestContext, ballot: &Ballot) -> bool {
+    let own = context.person.member;
+    ballot.class() == Some(class(context)) && ballot.electorate.contains(&own) && ballot.vote_of(own).is_none()
 }
 
 fn name(language: Language, ballot: &Ballot) -> Cell {
     Cell::link(ballots::words::title(language, ballot), format!("/ballots/{}", ballot.id))
 }
 
-pub(super) async fn choose(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words, from) = (visit.language, Words::of(visit.language), visit.query_value("from"));
+pub(super) async fn choose(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words, from) = (context.language, Words::of(context.language), context.query_value("from"));
     let ((mut ballots, has_more), pending) =
-        futures::try_join!(open_ballots(visit, ""), pending(visit, ApprovalKind::Vote))?;
-    ballots.retain(|it| can_be_answered(visit, it) && (from.is_empty() || it.proposer.as_str() == from));
+        futures::try_join!(open_ballots(context, ""), pending(context, ApprovalKind::Vote))?;
+    ballots.retain(|it| can_be_answered(context, it) && (from.is_empty() || it.proposer.as_str() == from));
     let rows = ballots.iter().map(|ballot| {
         let (id, name) = (ballot.id.to_string(), name(language, ballot));
         let (name, own) = if pending.contains(&id) {
             (name, pending_tag(language))
         } else {
-            (name.tick(IDS, id, false), position::own(visit, ballot))
+            (name.tick(IDS, id, false), position::own(context, ballot))
         };
         let due = ballot.due_time.map(|due| language.end(Some(due))).unwrap_or_default();
         vec![name, own, language.member(ballot.proposer.as_str()).into(), due.into()]
@@ -104,16 +104,16 @@ pub(super) async fn choose(visit: &RequestContext) -> Result<PageContent, Proble
     let caption =
         if from.is_empty() { words.open.to_owned() } else { fill(words.open_from, &[&language.of_state(from)]) };
     let table = Table::new(language, caption, &[words.ballot, words.own, words.proposer, words.due], rows.collect());
-    let intro = if class(visit) == BallotClass::Delistings { words.intro_delistings } else { words.intro };
-    let page = Choose::new(visit, intro, table, has_more);
-    PageContent::new(title(language, class(visit)), HighestMarking::of_ballots(&ballots), &page)
+    let intro = if class(context) == BallotClass::Delistings { words.intro_delistings } else { words.intro };
+    let page = Choose::new(context, intro, table, has_more);
+    PageContent::new(title(language, class(context)), HighestMarking::of_ballots(&ballots), &page)
 }
 
-pub(super) async fn check(visit: &RequestContext, selection: &Selection<'_>) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
+pub(super) async fn check(context: &RequestContext, selection: &Selection<'_>) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
     let filter = BallotFilter { open_only: true, ..BallotFilter::default() };
-    let (mut ballots, _) = Ballot::list_with_consequences(visit.node(), &filter, OPEN_MAX).await?;
-    ballots.retain(|it| can_be_answered(visit, it) && selection.offered.contains(it.id.to_string().as_str()));
+    let (mut ballots, _) = Ballot::list_with_consequences(context.node(), &filter, OPEN_MAX).await?;
+    ballots.retain(|it| can_be_answered(context, it) && selection.offered.contains(it.id.to_string().as_str()));
     let mut answers = Vec::from(answers(words));
     answers.retain(|(answer, ..)| ballots.iter().any(|it| it.consequences_of(*answer).is_some()));
 
@@ -129,8 +129,8 @@ pub(super) async fn check(visit: &RequestContext, selection: &Selection<'_>) -> 
         Choice::new(*value, *label).note(note)
     });
     let items = vec![
-        visit.choices("choice", words.choice, choices.collect()).hint(words.as_of_now).into(),
-        visit.field("reason", words.reason).hint(words.reason_hint).rows(3).into(),
+        context.choices("choice", words.choice, choices.collect()).hint(words.as_of_now).into(),
+        context.field("reason", words.reason).hint(words.reason_hint).rows(3).into(),
     ];
     let can_acknowledge = answers.iter().any(|(answer, ..)| *answer == BallotAnswer::Acknowledge);
     let confirm =
@@ -138,34 +138,41 @@ pub(super) async fn check(visit: &RequestContext, selection: &Selection<'_>) -> 
     PageContent::new(
         words.check,
         HighestMarking::of_ballots(&ballots),
-        &Check::new(visit, selection, table, items, confirm),
+        &Check::new(context, selection, table, items, confirm),
     )
 }
 
-pub(super) async fn request(visit: &RequestContext, selection: &Selection<'_>) -> Result<Done, Problem> {
-    let words = Words::of(visit.language);
-    let (ballots, reason): (Vec<BallotId>, _) = (selection.ids()?, visit.typed("reason"));
-    let choice = match answers(words).into_iter().find(|(_, value, _)| *value == visit.typed("choice")) {
+pub(super) async fn request(context: &RequestContext, selection: &Selection<'_>) -> Result<Done, Problem> {
+    let words = Words::of(context.language);
+    let (ballots, reason): (Vec<BallotId>, _) = (selection.ids()?, context.typed("reason"));
+    let choice = match answers(words).into_iter().find(|(_, value, _)| *value == context.typed("choice")) {
         Some((BallotAnswer::Vote { choice }, ..)) => choice,
-        Some(_) => return Box::pin(acknowledge(visit, &ballots)).await,
+        Some(_) => return Box::pin(acknowledge(context, &ballots)).await,
         None => return Err(Problem::field("choice", words.choose)),
     };
-    let requested =
-        RequestedBatch::vote(visit.node(), (&ballots, class(visit)), selection.began_as_filter, choice, reason, false)
-            .await?;
+    let requested = RequestedBatch::vote(
+        context.node(),
+        (&ballots, class(context)),
+        selection.began_as_filter,
+        choice,
+        reason,
+        false,
+    )
+    .await?;
     let action = BallotAction::Vote { choice, reason: reason.to_owned(), correct: false };
     let is_asked =
         |command: &Command| command.ballot().is_some_and(|id| ballots.contains(&id) && action.matches(command, id));
-    Box::pin(report::requested(visit, requested, |it| is_asked(&it.command))).await
+    Box::pin(report::requested(context, requested, |it| is_asked(&it.command))).await
 }
 
-async fn acknowledge(visit: &RequestContext, ballots: &[BallotId]) -> Result<Done, Problem> {
-    let answer = match AcknowledgeResult::send(visit.node(), ballots, class(visit)).await {
+async fn acknowledge(context: &RequestContext, ballots: &[BallotId]) -> Result<Done, Problem> {
+    let answer = match AcknowledgeResult::send(context.node(), ballots, class(context)).await {
         // Only the node knows whether the person must sign.
         Err(error) if error.reason() == Some(Reason::SignatureMissing) => {
             // The form's request id belongs to the unsigned call. The node accepts ballots that are acknowledged already.
-            let (node, key) = (visit.node().with_request_id(visit.shared.secrets.fresh()), signatures::key(visit)?);
-            Box::pin(AcknowledgeResult::send_signed(&node, ballots, class(visit), &key)).await.map_err(|error| {
+            let (node, key) =
+                (context.node().with_request_id(context.shared.secrets.fresh()), signatures::key(context)?);
+            Box::pin(AcknowledgeResult::send_signed(&node, ballots, class(context), &key)).await.map_err(|error| {
                 match error {
                     AcknowledgeError::Call(error) => Problem::from(error),
                     AcknowledgeError::Wrong(error) => Problem::from(error),
@@ -175,5 +182,5 @@ async fn acknowledge(visit: &RequestContext, ballots: &[BallotId]) -> Result<Don
         }
         answer => answer?,
     };
-    report::acknowledged(visit, &answer).await
+    report::acknowledged(context, &answer).await
 }

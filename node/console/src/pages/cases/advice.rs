@@ -40,11 +40,11 @@ pub(super) struct Advice {
 }
 
 impl Advice {
-    pub(super) async fn of(visit: &RequestContext, file: &CaseFile) -> Result<Option<Self>, Problem> {
-        let for_operator = if visit.person.role == Role::Operator { on_proposal(visit, file) } else { None };
+    pub(super) async fn of(context: &RequestContext, file: &CaseFile) -> Result<Option<Self>, Problem> {
+        let for_operator = if context.person.role == Role::Operator { on_proposal(context, file) } else { None };
         match (for_operator, &file.entry) {
-            (None, Some(Entry { merged_into: Some(into), .. })) => Ok(Some(on_merger(visit, into).await?)),
-            (None, Some(entry)) => Ok(on_entry(visit, entry)),
+            (None, Some(Entry { merged_into: Some(into), .. })) => Ok(Some(on_merger(context, into).await?)),
+            (None, Some(entry)) => Ok(on_entry(context, entry)),
             (advice, _) => Ok(advice),
         }
     }
@@ -58,8 +58,8 @@ impl Advice {
     }
 }
 
-fn on_proposal(visit: &RequestContext, file: &CaseFile) -> Option<Advice> {
-    let (words, own) = (Words::of(visit.language), visit.person.member);
+fn on_proposal(context: &RequestContext, file: &CaseFile) -> Option<Advice> {
+    let (words, own) = (Words::of(context.language), context.person.member);
     let (record, status) = file.opened.as_ref()?;
     let page = |page: &str| format!("/proposals/{}{page}", record.id);
     if record.originator != own {
@@ -80,7 +80,7 @@ fn on_proposal(visit: &RequestContext, file: &CaseFile) -> Option<Advice> {
         }
         ProposalStatus::Draft => Some(Advice::new(words.draft, words.edit, page("/edit"))),
         ProposalStatus::Shared => {
-            visit.node().row().voting.then(|| Advice::new(words.shared, words.table, page("/lay")))
+            context.node().row().voting.then(|| Advice::new(words.shared, words.table, page("/lay")))
         }
         ProposalStatus::Rejected { .. } | ProposalStatus::BallotWithdrawn { .. } | ProposalStatus::NotAdopted => {
             Some(Advice::new(words.not_adopted, words.revise, page("/edit")))
@@ -98,9 +98,9 @@ fn on_proposal(visit: &RequestContext, file: &CaseFile) -> Option<Advice> {
 }
 
 /// `into` may itself have been merged since.
-async fn on_merger(visit: &RequestContext, into: &EntryId) -> Result<Advice, Problem> {
-    let words = Words::of(visit.language);
-    let end = Box::pin(Entry::ends(visit.node(), vec![into.clone()])).await?.remove(into);
+async fn on_merger(context: &RequestContext, into: &EntryId) -> Result<Advice, Problem> {
+    let words = Words::of(context.language);
+    let end = Box::pin(Entry::ends(context.node(), vec![into.clone()])).await?.remove(into);
     let sentence = match end.as_ref().map(|end| end.status) {
         Some(EndStatus::Annulled) => words.merged_annulled,
         Some(EndStatus::Delisted) => words.merged_delisted,
@@ -110,9 +110,9 @@ async fn on_merger(visit: &RequestContext, into: &EntryId) -> Result<Advice, Pro
     Ok(Advice::new(fill(sentence, &[&survivor]), words.see_merged, format!("/cases/{survivor}")).for_information())
 }
 
-fn on_entry(visit: &RequestContext, entry: &Entry) -> Option<Advice> {
-    let words = Words::of(visit.language);
-    let has_measure = entry.measures.iter().any(|it| it.member == visit.person.member && it.is_in_force());
-    let can_attach = visit.person.role == Role::Operator && entry.is_listed() && !has_measure;
+fn on_entry(context: &RequestContext, entry: &Entry) -> Option<Advice> {
+    let words = Words::of(context.language);
+    let has_measure = entry.measures.iter().any(|it| it.member == context.person.member && it.is_in_force());
+    let can_attach = context.person.role == Role::Operator && entry.is_listed() && !has_measure;
     can_attach.then(|| Advice::new(words.no_measure, words.attach, format!("/list/{}/measure", entry.id)))
 }

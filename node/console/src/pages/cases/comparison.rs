@@ -38,31 +38,31 @@ struct FoldedEntry {
 
 /// Compares an amendment with its entry. `None` unless the proposal is known to be an amendment that is not adopted,
 /// and its text was released.
-pub(super) fn of_amendment(visit: &RequestContext, file: &CaseFile, record: &Record) -> Option<Change> {
+pub(super) fn of_amendment(context: &RequestContext, file: &CaseFile, record: &Record) -> Option<Change> {
     let (entry, present) = file.amended()?;
-    let title = fill(Words::of(visit.language).change, &[&entry.id.to_string()]);
-    let change = TextChange::of(visit.language, &Amendment::new(present, public_part(record)?));
+    let title = fill(Words::of(context.language).change, &[&entry.id.to_string()]);
+    let change = TextChange::of(context.language, &Amendment::new(present, public_part(record)?));
     Some(Change { level: 3, ..change.table(title) })
 }
 
 /// The entry's part of the page, below an amendment that repeats most of it.
-pub(super) fn folded_entry(visit: &RequestContext, entry: &Entry, content: String) -> Result<String, Problem> {
-    let summary = fill(Words::of(visit.language).entry, &[&entry.id.to_string()]);
-    Ok(FoldedEntry { summary, content, is_unfolded: !visit.query.is_empty() }.render()?)
+pub(super) fn folded_entry(context: &RequestContext, entry: &Entry, content: String) -> Result<String, Problem> {
+    let summary = fill(Words::of(context.language).entry, &[&entry.id.to_string()]);
+    Ok(FoldedEntry { summary, content, is_unfolded: !context.query.is_empty() }.render()?)
 }
 
 /// The entries that a partner's proposal may be about. The partner's node does not say which, until it is tabled.
 pub(super) async fn guess(
-    visit: &RequestContext,
+    context: &RequestContext,
     file: &CaseFile,
     record: &Record,
     status: &ProposalStatus,
 ) -> Result<Option<Guess>, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let is_unplaced = *status == ProposalStatus::Received && file.entry.is_none() && visit.node().row().voting;
+    let (language, words) = (context.language, Words::of(context.language));
+    let is_unplaced = *status == ProposalStatus::Received && file.entry.is_none() && context.node().row().voting;
     let Some(part) = public_part(record).filter(|_| is_unplaced) else { return Ok(None) };
     let mut entries = Vec::new();
-    for entry in entry_search::like(visit, &part.subject, "", None).await? {
+    for entry in entry_search::like(context, &part.subject, "", None).await? {
         let Ok(present) = entry.text() else { continue };
         let id = entry.id.to_string();
         let change = TextChange::of(language, &Amendment::new(present, part.clone()));

@@ -44,9 +44,9 @@ pub(super) struct CaseFile {
 }
 
 impl CaseFile {
-    pub(super) async fn read(visit: &RequestContext, id: CaseId) -> Result<Box<Self>, Problem> {
-        let node = visit.node();
-        if !matches!(visit.person.role, Role::Operator | Role::Approver) {
+    pub(super) async fn read(context: &RequestContext, id: CaseId) -> Result<Box<Self>, Problem> {
+        let node = context.node();
+        if !matches!(context.person.role, Role::Operator | Role::Approver) {
             let CaseId::Entry(id) = id else { return Err(Problem::OtherRole) };
             return Ok(Box::new(Self { entry: Some(Entry::get(node, &id).await?), ..Self::default() }));
         }
@@ -75,11 +75,11 @@ impl CaseFile {
         let latest = file.ballots.iter().rev().find_map(|ballot| ballot.proposal);
         let of_entry = file.entry.as_ref().or(entry.as_ref()).map(|entry| entry.proposal);
         // An own proposal is missing only for a reader who is not cleared for it.
-        let is_partners = |id: &RecordId| id.originator() != visit.person.member;
+        let is_partners = |id: &RecordId| id.originator() != context.person.member;
         if let (CaseId::Proposal(id), None) = (&id, &record)
             && is_partners(id)
         {
-            file.discussed = (!Box::pin(opinions(visit, Some(*id))).await?.is_empty()).then_some(*id);
+            file.discussed = (!Box::pin(opinions(context, Some(*id))).await?.is_empty()).then_some(*id);
         }
         file.proposal = record.as_ref().map(|record| record.id).or(file.discussed).or(of_entry).or(latest);
         let mut named = file.proposals();
@@ -100,11 +100,11 @@ impl CaseFile {
         });
         let number = file.entry.as_ref().map(|entry| entry.id.clone());
         let is_tabled = file.ballots.iter().any(|ballot| ballot.proposal == held);
-        let related = |kind| Box::pin(of_case(visit, number.clone(), held, is_tabled, kind));
+        let related = |kind| Box::pin(of_case(context, number.clone(), held, is_tabled, kind));
         (file.evidence, file.opinions, file.requests) = try_join!(
             related(RecordKind::Evidence),
-            Box::pin(opinions(visit, held.or(file.proposal.filter(is_partners)))),
-            Box::pin(requests(visit, file.entry.as_ref()))
+            Box::pin(opinions(context, held.or(file.proposal.filter(is_partners)))),
+            Box::pin(requests(context, file.entry.as_ref()))
         )?;
         if !file.evidence.is_empty() {
             file.incidents = related(RecordKind::Incident).await?;
@@ -175,15 +175,15 @@ fn if_found<T>(answer: Result<T, CallError>) -> Result<Option<T>, Problem> {
 }
 
 /// The questions, opinions and replies on a proposal. They are records of their own, and outlive the copy of it.
-async fn opinions(visit: &RequestContext, proposal: Option<RecordId>) -> Result<Vec<Record>, CallError> {
-    let mut found = about(visit, proposal.map(LinkTarget::Record), RecordKind::Opinion).await?;
+async fn opinions(context: &RequestContext, proposal: Option<RecordId>) -> Result<Vec<Record>, CallError> {
+    let mut found = about(context, proposal.map(LinkTarget::Record), RecordKind::Opinion).await?;
     found.retain(|record| record.kind == RecordKind::Opinion);
     Ok(found)
 }
 
-async fn requests(visit: &RequestContext, entry: Option<&Entry>) -> Result<Vec<DelistingRequest>, CallError> {
+async fn requests(context: &RequestContext, entry: Option<&Entry>) -> Result<Vec<DelistingRequest>, CallError> {
     let Some(entry) = entry else { return Ok(Vec::new()) };
-    let mut requests = DelistingRequest::all(visit.node()).await?;
+    let mut requests = DelistingRequest::all(context.node()).await?;
     requests.retain(|request| request.entry == entry.id);
     Ok(requests)
 }

@@ -61,31 +61,31 @@ pub(super) struct OpenItem {
 impl OpenItems {
     /// Collects what is open.
     pub(super) async fn of(
-        visit: &RequestContext,
+        context: &RequestContext,
         file: &CaseFile,
         found: Result<&Tasks, &Problem>,
     ) -> Result<Self, Problem> {
-        let (language, words) = (visit.language, Words::of(visit.language));
+        let (language, words) = (context.language, Words::of(context.language));
         let known = found.ok();
         let own = known.map_or(&[][..], |known| &known.tasks);
         let of_colleagues = known.map_or(&[][..], |known| &known.of_colleagues);
         let mut items = Vec::new();
-        for (task, said) in own.iter().zip(sentence::of_all(visit, own).await) {
-            items.push(of_own_task(visit, file, task, said, items.is_empty()));
+        for (task, said) in own.iter().zip(sentence::of_all(context, own).await) {
+            items.push(of_own_task(context, file, task, said, items.is_empty()));
         }
-        for (task, said) in of_colleagues.iter().zip(sentence::of_all(visit, of_colleagues).await) {
-            items.extend(of_colleague(visit, file, task, said));
+        for (task, said) in of_colleagues.iter().zip(sentence::of_all(context, of_colleagues).await) {
+            items.extend(of_colleague(context, file, task, said));
         }
         let is_task = |id: String| own.iter().any(|task| task.about == id);
         let ballots = file.ballots.iter().filter(|ballot| ballot.is_open() && !is_task(ballot.id.to_string()));
         items.extend(ballots.map(|ballot| of_ballot(language, ballot)));
         let requests = file.requests.iter().filter(|request| !is_task(request.id.to_string()));
-        items.extend(requests.filter_map(|request| of_request(visit, request)));
-        items.extend(own_question(visit, file));
+        items.extend(requests.filter_map(|request| of_request(context, request)));
+        items.extend(own_question(context, file));
 
         // While something is being decided, the advice would be to request it again.
         let is_waiting = of_colleagues.iter().any(|task| task.approval.is_some()) || file.open_ballot().is_some();
-        let advice = if own.is_empty() && !is_waiting { Advice::of(visit, file).await? } else { None };
+        let advice = if own.is_empty() && !is_waiting { Advice::of(context, file).await? } else { None };
         let notice = match incomplete(language, found) {
             Some(notice) => notice,
             None if own.is_empty() && advice.is_none() => words.nothing.to_owned(),
@@ -106,13 +106,13 @@ fn incomplete(language: Language, found: Result<&Tasks, &Problem>) -> Option<Str
     (!notices.is_empty()).then(|| format!("{} {}", words.incomplete, notices.join(" ")))
 }
 
-fn of_own_task(visit: &RequestContext, file: &CaseFile, task: &Task, said: Sentence, is_first: bool) -> OpenItem {
-    let language = visit.language;
+fn of_own_task(context: &RequestContext, file: &CaseFile, task: &Task, said: Sentence, is_first: bool) -> OpenItem {
+    let language = context.language;
     let ballot = file.ballots.iter().find(|ballot| ballot.id.to_string() == task.about);
     let mut sentences = vec![said.note, said.advice.to_owned()];
     sentences.extend(ballot.map(|ballot| next::sentences(language, ballot).join(" ")));
     sentences.retain(|sentence| !sentence.is_empty());
-    let is_here = is_this_page(visit, file, &said.to);
+    let is_here = is_this_page(context, file, &said.to);
     let to = match task.kind.code {
         Some(TaskKind::FinishDraft { .. }) if is_here => format!("{}/edit", said.to),
         _ if is_here => String::new(),
@@ -131,19 +131,19 @@ fn of_own_task(visit: &RequestContext, file: &CaseFile, task: &Task, said: Sente
 }
 
 /// A proposal's page is also at the address of its case.
-fn is_this_page(visit: &RequestContext, file: &CaseFile, address: &str) -> bool {
+fn is_this_page(context: &RequestContext, file: &CaseFile, address: &str) -> bool {
     let is_of_proposal = file.opened.as_ref().is_some_and(|(record, _)| address == format!("/proposals/{}", record.id));
-    is_of_proposal || address == visit.path
+    is_of_proposal || address == context.path
 }
 
 /// Describes a colleague's task by what is open, because the task's own sentence speaks to the person who must act.
 /// `None` for the draft that the page shows.
-fn of_colleague(visit: &RequestContext, file: &CaseFile, task: &Task, said: Sentence) -> Option<OpenItem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
+fn of_colleague(context: &RequestContext, file: &CaseFile, task: &Task, said: Sentence) -> Option<OpenItem> {
+    let (language, words) = (context.language, Words::of(context.language));
     let link = |text: &str, about: &str| Cell::link(fill(text, &[about]), &said.to);
-    let author = task.approval.as_ref().map(|approval| visit.colleague(&approval.author.to_string()));
+    let author = task.approval.as_ref().map(|approval| context.colleague(&approval.author.to_string()));
     let (what, who) = match (&task.kind.code, author) {
-        (Some(TaskKind::FinishDraft { .. }), _) if is_this_page(visit, file, &said.to) => return None,
+        (Some(TaskKind::FinishDraft { .. }), _) if is_this_page(context, file, &said.to) => return None,
         (Some(TaskKind::FinishDraft { .. }), _) => {
             let title = task.names.first().unwrap_or(&task.about);
             let text = if file.entry.is_some() { words.amendment } else { words.draft };
@@ -173,8 +173,8 @@ fn of_ballot(language: Language, ballot: &Ballot) -> OpenItem {
 
 /// Describes a request for a delisting. `None` once it is answered, and while its delisting is being voted on, because
 /// the ballot is then what is open.
-fn of_request(visit: &RequestContext, request: &DelistingRequest) -> Option<OpenItem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
+fn of_request(context: &RequestContext, request: &DelistingRequest) -> Option<OpenItem> {
+    let (language, words) = (context.language, Words::of(context.language));
     let member = match request.state {
         DelistingState::NotSent => request.member,
         DelistingState::Waiting => request.proposer,
@@ -192,8 +192,8 @@ fn of_request(visit: &RequestContext, request: &DelistingRequest) -> Option<Open
 }
 
 /// The last question that the ministry has sent about a partner's proposal, unless a reply has come since.
-fn own_question(visit: &RequestContext, file: &CaseFile) -> Option<OpenItem> {
-    let proposal = file.proposal.filter(|id| id.originator() != visit.person.member)?;
+fn own_question(context: &RequestContext, file: &CaseFile) -> Option<OpenItem> {
+    let proposal = file.proposal.filter(|id| id.originator() != context.person.member)?;
     let is_reply = |record: &&Record| record.state == RecordState::Received;
     let is_sent_question = |record: &Record| {
         matches!(record.title.code, Some(Title::Opinion { stance: Stance::Question, .. }))
@@ -201,8 +201,8 @@ fn own_question(visit: &RequestContext, file: &CaseFile) -> Option<OpenItem> {
     };
     let is_open = file.opinions.iter().rev().take_while(|record| !is_reply(record)).any(is_sent_question);
     is_open.then(|| OpenItem {
-        what: Cell::link(Words::of(visit.language).question, format!("/proposals/{proposal}#questions")),
-        who: visit.language.member(proposal.originator().as_str()).to_owned(),
+        what: Cell::link(Words::of(context.language).question, format!("/proposals/{proposal}#questions")),
+        who: context.language.member(proposal.originator().as_str()).to_owned(),
         ..OpenItem::default()
     })
 }

@@ -27,8 +27,8 @@ texts! { struct Words {
     none: "None in force", "Aucune en vigueur";
 } }
 
-pub(super) fn of(visit: &RequestContext, file: &CaseFile) -> Stages {
-    let (language, words) = (visit.language, Words::of(visit.language));
+pub(super) fn of(context: &RequestContext, file: &CaseFile) -> Stages {
+    let (language, words) = (context.language, Words::of(context.language));
     let record = file.opened.as_ref().map(|(record, _)| record);
     let is_shared = !file.opinions.is_empty()
         || record.is_some_and(|record| record.state == RecordState::Received || !record.all_shares.is_empty());
@@ -54,7 +54,7 @@ pub(super) fn of(visit: &RequestContext, file: &CaseFile) -> Stages {
             Stage::new(words.ballot, Ahead)
         }
     };
-    match (file.proposal, visit.node().row().voting) {
+    match (file.proposal, context.node().row().voting) {
         // A motion about members or rules.
         (None, _) => stages = vec![ballot],
         // Until it is tabled, nobody else knows whether a proposal is a designation or an amendment.

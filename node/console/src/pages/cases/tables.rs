@@ -28,20 +28,20 @@ texts! { struct Words {
 } }
 
 /// Empty tables are left out.
-pub(super) fn of(visit: &RequestContext, file: &CaseFile) -> Vec<Table> {
-    let words = Words::of(visit.language);
+pub(super) fn of(context: &RequestContext, file: &CaseFile) -> Vec<Table> {
+    let words = Words::of(context.language);
     let tables = [
-        proposals(visit, file),
-        related::table(visit, related::Words::of(visit.language).evidence, &file.evidence),
-        related::table(visit, words.incidents, &file.incidents),
-        delisting_requests(visit, file),
+        proposals(context, file),
+        related::table(context, related::Words::of(context.language).evidence, &file.evidence),
+        related::table(context, words.incidents, &file.incidents),
+        delisting_requests(context, file),
     ];
     tables.into_iter().filter(|table| !table.rows.is_empty()).collect()
 }
 
 /// Those that the reader holds, except the one that the page shows.
-fn proposals(visit: &RequestContext, file: &CaseFile) -> Table {
-    let (language, words) = (visit.language, Words::of(visit.language));
+fn proposals(context: &RequestContext, file: &CaseFile) -> Table {
+    let (language, words) = (context.language, Words::of(context.language));
     let opened = file.opened.as_ref().map(|(record, _)| record.id);
     let rows = file.proposals().into_iter().filter(|id| Some(*id) != opened).filter_map(|id| {
         let held = file.titles.of(id)?;
@@ -56,21 +56,21 @@ fn proposals(visit: &RequestContext, file: &CaseFile) -> Table {
     Table::new(language, caption, &[words.proposal, words.originator, words.marking], rows.collect())
 }
 
-pub(super) fn ballots(visit: &RequestContext, file: &CaseFile) -> Table {
-    let (language, words) = (visit.language, Words::of(visit.language));
+pub(super) fn ballots(context: &RequestContext, file: &CaseFile) -> Table {
+    let (language, words) = (context.language, Words::of(context.language));
     let rows = file.ballots.iter().rev().map(|ballot| {
         let link = Cell::link(kind_of(language, ballot), format!("/ballots/{}", ballot.id));
         let result = match ballot.is_open() {
             true => Cell::tag(words.open, Tone::Active),
             false => Cell::from(next::sentences(language, ballot).join(" ")),
         };
-        vec![link.note(language.day_of(ballot.table_time)), result, position::own(visit, ballot)]
+        vec![link.note(language.day_of(ballot.table_time)), result, position::own(context, ballot)]
     });
     Table::new(language, words.ballots, &[words.motion, words.result, words.ours], rows.collect())
 }
 
-fn delisting_requests(visit: &RequestContext, file: &CaseFile) -> Table {
-    let (language, words) = (visit.language, Words::of(visit.language));
+fn delisting_requests(context: &RequestContext, file: &CaseFile) -> Table {
+    let (language, words) = (context.language, Words::of(context.language));
     let rows = file.requests.iter().map(|request| {
         vec![
             Cell::link(language.day(request.received), format!("/requests/{}", request.id)),

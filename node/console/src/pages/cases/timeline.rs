@@ -56,21 +56,21 @@ const APPROVALS_MAX: usize = 100;
 type DatedEvent = (Option<Timestamp>, Event);
 
 /// The approvals by which the ministry has shared its proposal, among the newest that are about it.
-pub(super) async fn shares(visit: &RequestContext, file: &CaseFile) -> Result<Vec<Approval>, Problem> {
+pub(super) async fn shares(context: &RequestContext, file: &CaseFile) -> Result<Vec<Approval>, Problem> {
     let is_held = |id: &RecordId| file.opened.is_some() || file.titles.of(*id).is_some();
-    let Some(own) = file.proposal.filter(|id| id.originator() == visit.person.member && is_held(id)) else {
+    let Some(own) = file.proposal.filter(|id| id.originator() == context.person.member && is_held(id)) else {
         return Ok(Vec::new());
     };
     let filter = ApprovalFilter { decided: true, about: Some(own.to_string()) };
-    let (mut approvals, _) = Approval::list(visit.node(), &filter, APPROVALS_MAX).await?;
+    let (mut approvals, _) = Approval::list(context.node(), &filter, APPROVALS_MAX).await?;
     let is_share = |act: &Act| matches!(act.kind, ActKind::Share | ActKind::Grant(GrantDecision::Granted));
     approvals.retain(|approval| approval.state == ApprovalState::Done && approval.act.as_ref().is_some_and(is_share));
     Ok(approvals)
 }
 
-pub(super) fn of(visit: &RequestContext, file: &CaseFile, shares: &[Approval]) -> Vec<Event> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let mut events: Vec<DatedEvent> = file.opened.iter().flat_map(|(record, _)| of_proposal(visit, record)).collect();
+pub(super) fn of(context: &RequestContext, file: &CaseFile, shares: &[Approval]) -> Vec<Event> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let mut events: Vec<DatedEvent> = file.opened.iter().flat_map(|(record, _)| of_proposal(context, record)).collect();
     if let Some(at) = file.evidence.iter().map(Record::write_time).max() {
         let text = fill(words.evidence, &[&file.evidence.len().to_string()]);
         events.push(dated(language, at, Cell::from(text), Tone::Neutral));
@@ -134,11 +134,11 @@ fn from_state(language: Language, record: &Record) -> String {
     }
 }
 
-fn of_proposal(visit: &RequestContext, record: &Record) -> Vec<DatedEvent> {
-    let (language, words) = (visit.language, Words::of(visit.language));
+fn of_proposal(context: &RequestContext, record: &Record) -> Vec<DatedEvent> {
+    let (language, words) = (context.language, Words::of(context.language));
     let begin = match record.state == RecordState::Received {
         true => Cell::from(fill(words.received, &[&from_state(language, record)])),
-        false => Cell::from(words.drafted).note(visit.colleague(&record.author)),
+        false => Cell::from(words.drafted).note(context.colleague(&record.author)),
     };
     let end = match record.state {
         RecordState::Withdrawn => Some((words.withdrawn, Tone::Neutral)),

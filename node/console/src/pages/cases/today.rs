@@ -32,9 +32,9 @@ pub(super) struct Today {
 }
 
 impl Today {
-    pub(super) async fn read(visit: &RequestContext, file: &CaseFile) -> Result<Self, Problem> {
+    pub(super) async fn read(context: &RequestContext, file: &CaseFile) -> Result<Self, Problem> {
         let Some(entry) = &file.entry else { return Ok(Self::default()) };
-        let language = visit.language;
+        let language = context.language;
         let words = Words::of(language);
         let is_former = !entry.is_listed();
         let mut facts = Vec::new();
@@ -44,13 +44,13 @@ impl Today {
             facts.push(Fact::new(words.since, language.day_of(entry.end_time)));
             // The reasons are those of the last decision.
             facts.extend(entry.annul_time.map(|time| Fact::new(words.annulled, language.day_of(Some(time)))));
-            let leaves = publications(visit, &entry.id).await?;
+            let leaves = publications(context, &entry.id).await?;
             let last = leaves.iter().rfind(|leaf| matches!(leaf.publication.event, PublishedEvent::Delisted { .. }));
             facts.extend(Fact::several(words.reasons, last.and_then(|leaf| leaf.statement())));
         }
         let text = entry.text();
         if let Some(text) = text.as_ref().ok().filter(|_| is_former && entry.merged_into.is_none()) {
-            facts.extend(Fact::several(words.relisted, relistings(visit, &text.subject).await?));
+            facts.extend(Fact::several(words.relisted, relistings(context, &text.subject).await?));
         }
         let events = text.iter().flat_map(|text| SubjectEvent::in_order(&text.events));
         facts.extend(Fact::several(case::Words::of(language).events, events.map(|event| event_cell(language, event))));
@@ -59,15 +59,15 @@ impl Today {
 }
 
 /// The listed entries that have a similar name, and one of this subject's official records.
-async fn relistings(visit: &RequestContext, subject: &Subject) -> Result<Vec<Cell>, Problem> {
+async fn relistings(context: &RequestContext, subject: &Subject) -> Result<Vec<Cell>, Problem> {
     let mut links = Vec::new();
     if subject.source_records.is_empty() || NameSearch::new(subject.primary_name()).is_none() {
         return Ok(links);
     }
     let (namesakes, _) =
-        entry_search::page(visit, subject.primary_name(), false, entry_search::CHOICES_MAX, "").await?;
+        entry_search::page(context, subject.primary_name(), false, entry_search::CHOICES_MAX, "").await?;
     for namesake in namesakes.iter().filter(|namesake| namesake.is_listed()) {
-        let Ok(text) = Entry::get(visit.node(), &namesake.id).await?.text() else { continue };
+        let Ok(text) = Entry::get(context.node(), &namesake.id).await?.text() else { continue };
         if text.subject.source_records.iter().any(|record| subject.source_records.contains(record)) {
             links.push(Cell::link(namesake.id.to_string(), format!("/list/{}", namesake.id)));
         }

@@ -36,16 +36,16 @@ texts! { pub(super) struct Words {
     tell: "Tell the authority what has changed", "Informer l’autorité des changements";
 } }
 
-pub(super) async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (words, dossiers) = (Words::of(visit.language), dossier::list(visit.node(), None).await?);
-    let listings = vec![visit.listing(table(visit, &dossiers))];
+pub(super) async fn list(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (words, dossiers) = (Words::of(context.language), dossier::list(context.node(), None).await?);
+    let listings = vec![context.listing(table(context, &dossiers))];
     let page = RecordPage { lead: words.lead.to_owned(), listings, ..RecordPage::default() };
     PageContent::new(words.title, HighestMarking::of(dossiers.iter().map(|it| it.banner.as_str())), &page)
 }
 
 /// The newest first.
-pub(super) fn table(visit: &RequestContext, dossiers: &[Dossier]) -> Table {
-    let language = visit.language;
+pub(super) fn table(context: &RequestContext, dossiers: &[Dossier]) -> Table {
+    let language = context.language;
     let (words, labels) = (Words::of(language), approvals::dossier::Words::of(language));
     let rows = dossiers.iter().rev().map(|it| {
         let status = match it.is_given {
@@ -59,7 +59,7 @@ pub(super) fn table(visit: &RequestContext, dossiers: &[Dossier]) -> Table {
             Cell::link(it.entry.to_string(), format!("/list/{}", it.entry)).note(exhibits),
             status,
             Cell::marking(&it.banner),
-            next_step(language, visit.person.role, it),
+            next_step(language, context.person.role, it),
         ]
     });
     let columns = [labels.authority, words.entry, record_page::Words::of(language).status, labels.marking, words.next];

@@ -53,22 +53,22 @@ texts! { pub(super) struct Words {
         annulation, demandez-le à nouveau sur la page de l’inscription.";
 } }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
     // Other roles are refused first, so that they are not logged as having read the exhibits.
-    if visit.person.role != Role::Operator {
+    if context.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
-    let language = visit.language;
+    let language = context.language;
     let words = Words::of(language);
-    let id: ApprovalId = visit.parsed_id("id")?;
-    let mut approval = Approval::get(visit.node(), &id).await?.with_omissions(visit.node()).await?;
+    let id: ApprovalId = context.parsed_id("id")?;
+    let mut approval = Approval::get(context.node(), &id).await?.with_omissions(context.node()).await?;
     approval.omissions.retain(|omitted| omitted.is_later);
     let Some(details @ Details { action: Action::Record(RecordAction::Dossier(selection)), .. }) = &approval.details
     else {
         return Err(Problem::Missing);
     };
     let about = approvals::dossier::facts(language, selection);
-    let page = match obstacle(visit, &approval, details) {
+    let page = match obstacle(context, &approval, details) {
         Some(warning) => RecordPage { warning, about, ..RecordPage::default() },
         None => {
             let material = material(language, details, selection);
@@ -79,10 +79,10 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
                 lead: words.lead.to_owned(),
                 warning: words.not_encrypted.to_owned(),
                 about,
-                listings: tables.map(|table| visit.listing(table)).collect(),
+                listings: tables.map(|table| context.listing(table)).collect(),
                 note: note.to_owned(),
                 links: Vec::new(),
-                form: Some(CompleteForm::new(visit.form(), Vec::new(), confirm)),
+                form: Some(CompleteForm::new(context.form(), Vec::new(), confirm)),
             }
         }
     };
@@ -92,8 +92,8 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
 }
 
 /// Why the node would refuse. INVARIANT: the fingerprint of an exhibit that has changed is not shown as approved.
-fn obstacle(visit: &RequestContext, approval: &Approval, details: &Details) -> Option<String> {
-    let words = Words::of(visit.language);
+fn obstacle(context: &RequestContext, approval: &Approval, details: &Details) -> Option<String> {
+    let words = Words::of(context.language);
     let is_late = approval.decide_time.is_some_and(|at| has_expired(Timestamp::from_jiff(at), comity_system::now()));
     if approval.state != ApprovalState::Done {
         Some(words.not_approved.to_owned())
@@ -101,7 +101,7 @@ fn obstacle(visit: &RequestContext, approval: &Approval, details: &Details) -> O
         Some(words.ended.to_owned())
     } else {
         let author = approval.author.name();
-        (!author.eq_ignore_ascii_case(&visit.person.name)).then(|| fill(words.not_yours, &[author]))
+        (!author.eq_ignore_ascii_case(&context.person.name)).then(|| fill(words.not_yours, &[author]))
     }
 }
 
@@ -117,10 +117,10 @@ fn material(language: Language, details: &Details, selection: &Selection) -> Opt
     (!rows.is_empty()).then(|| Table::new(language, words.material, &columns, rows))
 }
 
-pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    let words = Words::of(visit.language);
-    let id: ApprovalId = visit.parsed_id("id")?;
-    let files = dossier::files(visit.node(), &id, &[]).await.map_err(|error| match error {
+pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    let words = Words::of(context.language);
+    let id: ApprovalId = context.parsed_id("id")?;
+    let files = dossier::files(context.node(), &id, &[]).await.map_err(|error| match error {
         NoList::Call(error) => error.into(),
         NoList::TooLarge | NoList::TimedOut => Problem::NotConnected(error.to_string()),
     })?;

@@ -49,19 +49,20 @@ texts! { struct Words {
 } }
 
 /// This ministry's records of a kind that belong to an entry or an attack.
-async fn own(visit: &RequestContext, kind: RecordKind, about: LinkTarget) -> Result<Vec<Record>, Problem> {
+async fn own(context: &RequestContext, kind: RecordKind, about: LinkTarget) -> Result<Vec<Record>, Problem> {
     let filter = RecordFilter { about: Some(about), ..RecordFilter::of_kind(kind) };
-    let (mut found, _) = Record::list(visit.node(), &filter, Selection::RECORDS_MAX + Selection::LEFT_OUT_MAX).await?;
-    found.retain(|it| it.originator == visit.person.member && !it.is_withdrawn_or_recalled());
+    let (mut found, _) =
+        Record::list(context.node(), &filter, Selection::RECORDS_MAX + Selection::LEFT_OUT_MAX).await?;
+    found.retain(|it| it.originator == context.person.member && !it.is_withdrawn_or_recalled());
     Ok(found)
 }
 
 /// The records that would go in, and the other evidence on their attacks.
-async fn records(visit: &RequestContext, entry: &EntryId) -> Result<[Vec<Record>; 2], Problem> {
+async fn records(context: &RequestContext, entry: &EntryId) -> Result<[Vec<Record>; 2], Problem> {
     let (mut exhibits, mut others) =
-        (own(visit, RecordKind::Evidence, LinkTarget::Entry(entry.clone())).await?, Vec::new());
-    for attack in own(visit, RecordKind::Incident, LinkTarget::Entry(entry.clone())).await? {
-        let mut found = own(visit, RecordKind::Evidence, LinkTarget::Record(attack.id)).await?;
+        (own(context, RecordKind::Evidence, LinkTarget::Entry(entry.clone())).await?, Vec::new());
+    for attack in own(context, RecordKind::Incident, LinkTarget::Entry(entry.clone())).await? {
+        let mut found = own(context, RecordKind::Evidence, LinkTarget::Record(attack.id)).await?;
         found.retain(|new| exhibits.iter().chain(&others).all(|known| known.id != new.id));
         others.extend(found);
         exhibits.push(attack);
@@ -69,47 +70,49 @@ async fn records(visit: &RequestContext, entry: &EntryId) -> Result<[Vec<Record>
     Ok([exhibits, others])
 }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    if visit.person.role != Role::Operator {
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    if context.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
     let (language, words, labels) =
-        (visit.language, Words::of(visit.language), approvals::dossier::Words::of(visit.language));
-    let entry = Entry::get(visit.node(), &visit.parsed_id("id")?).await?;
+        (context.language, Words::of(context.language), approvals::dossier::Words::of(context.language));
+    let entry = Entry::get(context.node(), &context.parsed_id("id")?).await?;
     let (earlier, [exhibits, others]) =
-        (dossier::list(visit.node(), Some(&entry.id)).await?, Box::pin(records(visit, &entry.id)).await?);
+        (dossier::list(context.node(), Some(&entry.id)).await?, Box::pin(records(context, &entry.id)).await?);
     let all = [exhibits.as_slice(), &others].concat();
     let ticks = |name, legend, hint: &str, records: &[Record]| {
         let choices =
             records.iter().map(|it| Choice::new(it.id.to_string(), language.record_title(it)).note(&it.banner));
-        (!records.is_empty()).then(|| Item::from(visit.choices(name, legend, choices.collect()).hint(hint).many()))
+        (!records.is_empty()).then(|| Item::from(context.choices(name, legend, choices.collect()).hint(hint).many()))
     };
     let uses = IntendedUse::ALL.map(|it| Choice::new(it.as_str(), capitalised(&language.term("use", it.as_str()))));
     let items = [
-        Some(visit.field("authority", labels.authority).hint(words.authority_hint).into()),
-        Some(visit.field("case", labels.case).into()),
-        Some(visit.choices("intended_use", labels.intended_use, uses.into()).hint(words.use_hint).into()),
+        Some(context.field("authority", labels.authority).hint(words.authority_hint).into()),
+        Some(context.field("case", labels.case).into()),
+        Some(context.choices("intended_use", labels.intended_use, uses.into()).hint(words.use_hint).into()),
         ticks("add", words.add, words.add_hint, &all),
         ticks("with_sources", words.sources, labels.sources, &all),
         ticks("leave_out", words.leave_out, "", &exhibits),
-        (!exhibits.is_empty()).then(|| visit.field("reason", words.reason).hint(words.reason_hint).into()),
+        (!exhibits.is_empty()).then(|| context.field("reason", words.reason).hint(words.reason_hint).into()),
     ];
     let confirm = Confirm::new(language, words.sentence, record_page::Words::of(language).request_approval);
     let page = RecordPage {
         lead: words.lead.to_owned(),
-        listings: Vec::from_iter((!earlier.is_empty()).then(|| visit.listing(super::approved::table(visit, &earlier)))),
-        form: Some(CompleteForm::new(visit.form(), items.into_iter().flatten().collect(), confirm)),
+        listings: Vec::from_iter(
+            (!earlier.is_empty()).then(|| context.listing(super::approved::table(context, &earlier))),
+        ),
+        form: Some(CompleteForm::new(context.form(), items.into_iter().flatten().collect(), confirm)),
         ..RecordPage::default()
     };
     let marking = HighestMarking::of(all.iter().map(|it| &*it.banner).chain(earlier.iter().map(|it| &*it.banner)));
     let page = PageContent::new(fill(words.title, &[&entry.subject]), marking, &page)?;
-    page.breadcrumbs(list::breadcrumbs(language, &entry)).with_undecided(visit, &entry.id).await
+    page.breadcrumbs(list::breadcrumbs(language, &entry)).with_undecided(context, &entry.id).await
 }
 
-pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    let (words, mut reader) = (Words::of(visit.language), FormReader::new(visit.language, visit.typed.clone()));
+pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    let (words, mut reader) = (Words::of(context.language), FormReader::new(context.language, context.typed.clone()));
     let ids = |name| {
-        visit.typed.all(name).map(str::parse).collect::<Result<Vec<RecordId>, _>>().map_err(|_| Problem::OldForm)
+        context.typed.all(name).map(str::parse).collect::<Result<Vec<RecordId>, _>>().map_err(|_| Problem::OldForm)
     };
     let to = Addressee {
         authority: reader.required("authority", words.no_authority),
@@ -121,7 +124,7 @@ pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     reader.check()?;
     let leave_out = left_out.into_iter().map(|record| (record, reason.clone())).collect();
     let choices = Choices { with_sources: ids("with_sources")?, add: ids("add")?, leave_out };
-    let approval = dossier::request(visit.node(), &visit.parsed_id("id")?, to, intended_use, choices).await?;
+    let approval = dossier::request(context.node(), &context.parsed_id("id")?, to, intended_use, choices).await?;
     // That page names every exhibit, and the evidence that stays out.
-    Box::pin(signatures::deferred(visit, format!("/approvals/{}", approval.id), approval, |_| false)).await
+    Box::pin(signatures::deferred(context, format!("/approvals/{}", approval.id), approval, |_| false)).await
 }

@@ -45,27 +45,27 @@ pub(crate) fn hidden_field(record: &Record) -> (&'static str, String) {
     (END_SHARES, if record.has_shares_in_force() { "yes" } else { "" }.to_owned())
 }
 
-pub(crate) fn ends_shares(visit: &RequestContext) -> bool {
-    !visit.typed(END_SHARES).is_empty()
+pub(crate) fn ends_shares(context: &RequestContext) -> bool {
+    !context.typed(END_SHARES).is_empty()
 }
 
-pub(crate) fn is_pressed(visit: &RequestContext) -> bool {
-    !visit.typed(CORRECT).is_empty()
+pub(crate) fn is_pressed(context: &RequestContext) -> bool {
+    !context.typed(CORRECT).is_empty()
 }
 
 /// Requests the correction, and opens the record's page at `to`. `on_page` places a refusal in the form.
 pub(crate) async fn request(
-    visit: &RequestContext,
+    context: &RequestContext,
     record: &Record,
     document: &Document,
     to: String,
     on_page: impl FnOnce(CallError) -> Problem + Send,
 ) -> Result<Done, Problem> {
-    match Record::correct(visit.node(), record.id, record.etag, document).await.map_err(on_page)? {
+    match Record::correct(context.node(), record.id, record.etag, document).await.map_err(on_page)? {
         // There is no signed command for a correction.
-        RecordChange::Pending(approval) => signatures::deferred(visit, to, *approval, |_| false).await,
+        RecordChange::Pending(approval) => signatures::deferred(context, to, *approval, |_| false).await,
         RecordChange::Done(saved) => {
-            let message = fill(Words::of(visit.language).saved, &[&visit.language.record_title(&saved)]);
+            let message = fill(Words::of(context.language).saved, &[&context.language.record_title(&saved)]);
             Ok(Done::new(to, message).marked(&saved.banner))
         }
     }

@@ -63,9 +63,9 @@ impl Group {
     }
 
     /// Radio buttons without a choice are left out.
-    pub(crate) fn into_section(self, visit: &RequestContext) -> Section {
+    pub(crate) fn into_section(self, context: &RequestContext) -> Section {
         let inputs = self.inputs.into_iter().filter(|it| it.control != Control::One || !it.choices.is_empty());
-        Section::new(self.title, self.hint, inputs.map(|input| input.into_item(visit)).collect())
+        Section::new(self.title, self.hint, inputs.map(|input| input.into_item(context)).collect())
     }
 }
 
@@ -127,13 +127,13 @@ impl Input {
     }
 
     /// The field with these values, whatever was typed, and with its error.
-    pub(crate) fn into_item(self, visit: &RequestContext) -> Item {
+    pub(crate) fn into_item(self, context: &RequestContext) -> Item {
         if let Control::Text { rows } = self.control {
-            let mut field = visit.field(&self.name, &self.label).hint(self.hint).rows(rows);
+            let mut field = context.field(&self.name, &self.label).hint(self.hint).rows(rows);
             field.value = self.values.concat();
             return Item::Field(field);
         }
-        let mut choices = visit.choices(&self.name, &self.label, self.choices).hint(self.hint);
+        let mut choices = context.choices(&self.name, &self.label, self.choices).hint(self.hint);
         for choice in &mut choices.choices {
             choice.is_chosen = self.values.contains(&choice.value);
         }

@@ -96,28 +96,28 @@ pub(crate) fn read_into(reader: &mut FormReader, marking: &mut Marking) {
 }
 
 /// The fields for a form that is not a page of a draft.
-pub(crate) async fn items(visit: &RequestContext, marking: &Marking) -> Result<Vec<Item>, Problem> {
-    let parties = roster::others(visit).await?;
-    let mut groups = groups(visit.language, &parties, marking);
+pub(crate) async fn items(context: &RequestContext, marking: &Marking) -> Result<Vec<Item>, Problem> {
+    let parties = roster::others(context).await?;
+    let mut groups = groups(context.language, &parties, marking);
     for input in groups.iter_mut().flat_map(|group| &mut group.inputs) {
-        if !visit.typed.is_empty() {
-            input.values = visit.typed.all(&input.name).map(str::to_owned).collect();
+        if !context.typed.is_empty() {
+            input.values = context.typed.all(&input.name).map(str::to_owned).collect();
         }
     }
-    Ok(groups.into_iter().flat_map(|group| group.into_section(visit).items).collect())
+    Ok(groups.into_iter().flat_map(|group| group.into_section(context).items).collect())
 }
 
 /// Reads the fields of [`items`].
-pub(crate) fn read(visit: &RequestContext, mut marking: Marking) -> Result<Marking, Problem> {
-    let mut reader = FormReader::new(visit.language, visit.typed.clone());
+pub(crate) fn read(context: &RequestContext, mut marking: Marking) -> Result<Marking, Problem> {
+    let mut reader = FormReader::new(context.language, context.typed.clone());
     read_into(&mut reader, &mut marking);
     reader.check().map(|()| marking)
 }
 
 /// The marking that was chosen in a form that is shown again. It covers what was typed.
-pub(crate) fn chosen(visit: &RequestContext) -> HighestMarking {
-    let Ok(tier) = visit.typed(TIER).parse() else { return HighestMarking::default() };
+pub(crate) fn chosen(context: &RequestContext) -> HighestMarking {
+    let Ok(tier) = context.typed(TIER).parse() else { return HighestMarking::default() };
     let mut marking = Marking::originator_only(tier);
-    read_into(&mut FormReader::new(visit.language, visit.typed.clone()), &mut marking);
+    read_into(&mut FormReader::new(context.language, context.typed.clone()), &mut marking);
     HighestMarking::of([marking.to_string().as_str()])
 }

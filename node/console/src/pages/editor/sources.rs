@@ -4,7 +4,7 @@ use comity_core::records::proposal::{Reliability, Source};
 
 use super::input::{Group, Input};
 use super::reader::FormReader;
-use super::step::Context;
+use super::step::EditorContext;
 use crate::language::Language;
 use crate::language::texts::texts;
 use crate::layout::parts::Choice;
@@ -22,9 +22,9 @@ texts! { pub(crate) struct Words {
     missing: "Enter a description of the source.", "Saisissez une description de la source.";
 } }
 
-pub(crate) fn groups(context: &Context<'_>, sources: &[Source]) -> Vec<Group> {
-    let (language, words) = (context.visit.language, Words::of(context.visit.language));
-    context.items("sources", [words.numbered, words.new], sources, |at, source| {
+pub(crate) fn groups(editor: &EditorContext<'_>, sources: &[Source]) -> Vec<Group> {
+    let (language, words) = (editor.context.language, Words::of(editor.context.language));
+    editor.items("sources", [words.numbered, words.new], sources, |at, source| {
         let [reliability, credibility] = grade_inputs(
             language,
             &format!("{at}."),

@@ -44,7 +44,7 @@ pub(crate) struct Step<T> {
     /// Who will read what is written there.
     pub(crate) readers: fn(Language) -> &'static str,
     pub(crate) state: fn(&T) -> State,
-    pub(crate) groups: fn(&Context<'_>, &T) -> Vec<Group>,
+    pub(crate) groups: fn(&EditorContext<'_>, &T) -> Vec<Group>,
     /// Changes only what the page shows.
     pub(crate) read: fn(&mut FormReader, &mut T),
 }
@@ -74,8 +74,8 @@ impl State {
 }
 
 /// What fields offer besides the draft's own values. Each list is filled only for the page that needs it.
-pub(crate) struct Context<'a> {
-    pub(crate) visit: &'a RequestContext,
+pub(crate) struct EditorContext<'a> {
+    pub(crate) context: &'a RequestContext,
     pub(crate) parties: Vec<MemberId>,
     pub(crate) incidents: Vec<Record>,
     /// The attacks that listed entries name.
@@ -86,7 +86,7 @@ pub(crate) struct Context<'a> {
     pub(crate) found: Vec<(End, Vec<String>)>,
 }
 
-impl Context<'_> {
+impl EditorContext<'_> {
     /// A group for each item of a list, and an empty one for a new item. `titles` are those of an item, with its number, and of the new one.
     pub(crate) fn items<T>(
         &self,
@@ -97,8 +97,8 @@ impl Context<'_> {
     ) -> Vec<Group> {
         // The person may have changed an item that a colleague has removed since.
         let number = |seen: &str| seen.strip_prefix(list)?.strip_prefix('[')?.split(']').next()?.parse::<usize>().ok();
-        let seen = self.visit.typed.all(SEEN).filter_map(number).filter(|at| *at < Subject::MAX_ITEMS).max();
-        let words = Words::of(self.visit.language);
+        let seen = self.context.typed.all(SEEN).filter_map(number).filter(|at| *at < Subject::MAX_ITEMS).max();
+        let words = Words::of(self.context.language);
         let stored = (0..items.len().max(seen.map_or(0, |at| at + 1))).map(|at| {
             let (title, place) = (fill(numbered, &[&(at + 1).to_string()]), format!("{list}[{at}]"));
             let mut inputs = inputs(&place, items.get(at));

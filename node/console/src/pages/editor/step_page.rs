@@ -7,7 +7,7 @@ use comity_client::answer::Record;
 use super::input::{Group, Input};
 use super::merge::{Conflict, MergedForm, SEEN};
 use super::reader::FormReader;
-use super::step::{Context, Draft, Step};
+use super::step::{Draft, EditorContext, Step};
 use super::task_list::{is_editable, share_warning};
 use super::{correction, marking};
 use crate::language::Language;
@@ -76,12 +76,12 @@ struct Part {
 
 impl StepForm {
     /// The form that creates a draft.
-    pub(crate) fn first(visit: &RequestContext, intro: String, groups: Vec<Group>) -> Self {
-        Self::new(visit, intro, MergedForm::of(groups, &visit.typed, false), Words::of(visit.language).sentence)
+    pub(crate) fn first(context: &RequestContext, intro: String, groups: Vec<Group>) -> Self {
+        Self::new(context, intro, MergedForm::of(groups, &context.typed, false), Words::of(context.language).sentence)
     }
 
-    fn new(visit: &RequestContext, intro: String, merged: MergedForm, sentence: &str) -> Self {
-        let words = Words::of(visit.language);
+    fn new(context: &RequestContext, intro: String, merged: MergedForm, sentence: &str) -> Self {
+        let words = Words::of(context.language);
         let theirs = |Conflict { group, label, stored, .. }| {
             let label = if group.is_empty() { label } else { format!("{group} – {label}") };
             (label, if stored.is_empty() { words.empty.to_owned() } else { stored.join("\n") })
@@ -90,12 +90,12 @@ impl StepForm {
             words,
             intro,
             theirs: merged.conflicts.into_iter().map(theirs).collect(),
-            form: visit.form(),
+            form: context.form(),
             hidden: merged.seen.into_iter().map(|seen| (SEEN, seen)).collect(),
             can_leave: false,
-            has_errors: visit.problem.is_some(),
-            parts: parts(visit, merged.groups),
-            confirm: Confirm::new(visit.language, sentence, words.save),
+            has_errors: context.problem.is_some(),
+            parts: parts(context, merged.groups),
+            confirm: Confirm::new(context.language, sentence, words.save),
         }
     }
 
@@ -112,14 +112,14 @@ impl StepForm {
     }
 }
 
-fn parts(visit: &RequestContext, groups: Vec<Group>) -> Vec<Part> {
+fn parts(context: &RequestContext, groups: Vec<Group>) -> Vec<Part> {
     let (beginnings, mut groups): (Vec<_>, Vec<_>) = groups.into_iter().partition(|group| group.begins_new.is_some());
     for beginning in beginnings {
         if let Some(new) = groups.iter_mut().rfind(|group| group.list == beginning.begins_new) {
             new.inputs.splice(..0, beginning.inputs);
         }
     }
-    let wrong = visit.problem.as_ref().map(|problem| problem.fields(visit.language)).unwrap_or_default();
+    let wrong = context.problem.as_ref().map(|problem| problem.fields(context.language)).unwrap_or_default();
     let is_wrong = |input: &Input| wrong.iter().any(|(field, _)| is_within(field, &input.name));
     let first_new = groups.iter().position(|group| !group.buttons.is_empty()).filter(|_| wrong.is_empty());
     let parts = groups.into_iter().enumerate().map(|(at, group)| Part {
@@ -127,7 +127,7 @@ fn parts(visit: &RequestContext, groups: Vec<Group>) -> Vec<Part> {
         folded_to: group.folded_to.clone(),
         is_open: Some(at) == first_new || group.inputs.iter().any(is_wrong),
         buttons: group.buttons.clone(),
-        section: group.into_section(visit),
+        section: group.into_section(context),
     });
     parts.collect()
 }
@@ -138,8 +138,8 @@ fn address_of<T: Draft>(record: &Record, step: Option<&Step<T>>) -> String {
 }
 
 /// Opens a step of a record that was just created, or else its task list.
-pub(crate) fn created<T: Draft>(visit: &RequestContext, record: &Record, step: Option<&Step<T>>) -> Done {
-    let message = fill(Words::of(visit.language).created, &[&visit.language.record_title(record)]);
+pub(crate) fn created<T: Draft>(context: &RequestContext, record: &Record, step: Option<&Step<T>>) -> Done {
+    let message = fill(Words::of(context.language).created, &[&context.language.record_title(record)]);
     Done::new(address_of(record, step), message).marked(&record.banner)
 }
 
@@ -162,7 +162,7 @@ pub(crate) fn saved(language: Language, before: &Record, what: &str) -> String {
 
 /// One page of a stored draft.
 pub(crate) struct StepPage<'a, T: Draft> {
-    pub(crate) context: Context<'a>,
+    pub(crate) editor: EditorContext<'a>,
     pub(crate) step: &'static Step<T>,
     record: &'a Record,
     stored: &'a T,
@@ -179,25 +179,25 @@ pub(crate) struct EditedDraft<T> {
 impl<'a, T: Draft> StepPage<'a, T> {
     /// `None` if the task list is to be shown instead. A form that was sent is shown again even if it can no longer be saved.
     pub(crate) async fn open(
-        visit: &'a RequestContext,
+        context: &'a RequestContext,
         record: &'a Record,
         stored: &'a T,
     ) -> Result<Option<Self>, Problem> {
-        let name = visit.carried(PAGE);
-        if name.is_empty() || (visit.typed.is_empty() && !is_editable(record)) {
+        let name = context.carried(PAGE);
+        if name.is_empty() || (context.typed.is_empty() && !is_editable(record)) {
             return Ok(None);
         }
         let step = T::STEPS.iter().find(|step| step.name == name).ok_or(Problem::Missing)?;
-        let parties = if name == marking::PAGE { roster::others(visit).await? } else { Vec::new() };
-        let context = Context {
-            visit,
+        let parties = if name == marking::PAGE { roster::others(context).await? } else { Vec::new() };
+        let editor = EditorContext {
+            context,
             parties,
             incidents: Vec::new(),
             attacks: Vec::new(),
             linked: [].into(),
             found: Vec::new(),
         };
-        Ok(Some(Self { context, step, record, stored }))
+        Ok(Some(Self { editor, step, record, stored }))
     }
 
     /// The place of this step among all, from 1.
@@ -207,8 +207,8 @@ impl<'a, T: Draft> StepPage<'a, T> {
 
     /// Where the button that was pressed leads.
     fn next_address(&self) -> String {
-        let back = self.context.visit.typed(marking::BACK);
-        match self.context.visit.typed(THEN) {
+        let back = self.editor.context.typed(marking::BACK);
+        match self.editor.context.typed(THEN) {
             "" if is_own(back) && back.bytes().all(|byte| byte.is_ascii_graphic()) => back.to_owned(),
             "" => address_of(self.record, T::STEPS.get(self.number())),
             "sections" => address_of::<T>(self.record, None),
@@ -219,21 +219,21 @@ impl<'a, T: Draft> StepPage<'a, T> {
     }
 
     fn merged(&self) -> MergedForm {
-        let visit = self.context.visit;
-        let is_newer = !visit.typed.is_empty() && visit.typed(ETAG) != self.record.etag.to_string();
-        MergedForm::of((self.step.groups)(&self.context, self.stored), &visit.typed, is_newer)
+        let context = self.editor.context;
+        let is_newer = !context.typed.is_empty() && context.typed(ETAG) != self.record.etag.to_string();
+        MergedForm::of((self.step.groups)(&self.editor, self.stored), &context.typed, is_newer)
     }
 
     pub(crate) fn show(&self) -> Result<PageContent, Problem> {
-        let (visit, record) = (self.context.visit, self.record);
-        let (language, words) = (visit.language, Words::of(visit.language));
+        let (context, record) = (self.editor.context, self.record);
+        let (language, words) = (context.language, Words::of(context.language));
         let sentence = effect(language, record);
-        let mut form = StepForm::new(visit, (self.step.readers)(language).to_owned(), self.merged(), sentence);
+        let mut form = StepForm::new(context, (self.step.readers)(language).to_owned(), self.merged(), sentence);
         form.hidden.extend([(PAGE, self.step.name.to_owned()), (ETAG, record.etag.to_string())]);
-        form.hidden.push((marking::BACK, visit.carried(marking::BACK).to_owned()));
+        form.hidden.push((marking::BACK, context.carried(marking::BACK).to_owned()));
         form.offer_correction(language, record);
-        let banners = self.context.incidents.iter().chain([record]).map(|record| record.banner.as_str());
-        let marking = HighestMarking::of(banners).and(&marking::chosen(visit));
+        let banners = self.editor.incidents.iter().chain([record]).map(|record| record.banner.as_str());
+        let marking = HighestMarking::of(banners).and(&marking::chosen(context));
         let address = format!("{}/{}", T::PATH, record.id);
         let above = vec![
             (T::list_title(language).to_owned(), T::PATH.to_owned()),
@@ -251,7 +251,7 @@ impl<'a, T: Draft> StepPage<'a, T> {
     /// # Errors
     /// Fields that cannot be read, or that a colleague has changed too.
     pub(crate) fn read(&self) -> Result<EditedDraft<T>, Problem> {
-        let (language, merged) = (self.context.visit.language, self.merged());
+        let (language, merged) = (self.editor.context.language, self.merged());
         let (mut draft, mut reader) = (self.stored.clone(), FormReader::new(language, merged.fields()));
         if merged.has_own_changes {
             (self.step.read)(&mut reader, &mut draft);
@@ -266,8 +266,8 @@ impl<'a, T: Draft> StepPage<'a, T> {
     }
 
     pub(crate) async fn save(&self, edited: EditedDraft<T>) -> Result<Done, Problem> {
-        let (visit, record) = (self.context.visit, self.record);
-        let (language, words) = (visit.language, Words::of(visit.language));
+        let (context, record) = (self.editor.context, self.record);
+        let (language, words) = (context.language, Words::of(context.language));
         let to = self.next_address();
         // INVARIANT: a page without a change makes no new version, so partners keep the one they have. But after a
         // restore, saving it says that a person has checked the record.
@@ -278,11 +278,12 @@ impl<'a, T: Draft> StepPage<'a, T> {
         }
         let document = edited.draft.into_document();
         let on_page = |error: CallError| edited.reader.on_page(error.into());
-        if correction::is_pressed(visit) {
-            return correction::request(visit, record, &document, format!("{}/{}", T::PATH, record.id), on_page).await;
+        if correction::is_pressed(context) {
+            return correction::request(context, record, &document, format!("{}/{}", T::PATH, record.id), on_page)
+                .await;
         }
         let saved =
-            Record::update(visit.node(), record.id, record.etag, &document, correction::ends_shares(visit)).await;
+            Record::update(context.node(), record.id, record.etag, &document, correction::ends_shares(context)).await;
         let saved = saved.map_err(on_page)?;
         let sentences = [
             Some(self::saved(language, record, (self.step.title)(language))),

@@ -60,13 +60,13 @@ pub(crate) fn share_warning(language: Language, record: &Record) -> Option<Cell>
 
 /// `common`: the passages for publication that the secret parts have too. `next`: links to what follows the writing.
 pub(crate) fn show<T: Draft>(
-    visit: &RequestContext,
+    context: &RequestContext,
     record: &Record,
     draft: &T,
     common: Vec<String>,
     next: Vec<Cell>,
 ) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
+    let (language, words) = (context.language, Words::of(context.language));
     let address = format!("{}/{}", T::PATH, record.id);
     let rows = T::STEPS.iter().map(|step| {
         let link = Cell::link((step.title)(language), format!("{address}/edit?page={}", step.name));

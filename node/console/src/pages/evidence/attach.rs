@@ -53,22 +53,22 @@ struct Attach {
 }
 
 /// The ticked targets. With one more than a reference can have, the node refuses them.
-fn ticked(visit: &RequestContext, name: &str) -> BTreeSet<LinkTarget> {
-    visit.typed.all(name).filter_map(|link| link.parse().ok()).take(Proposal::MAX_ITEMS + 1).collect()
+fn ticked(context: &RequestContext, name: &str) -> BTreeSet<LinkTarget> {
+    context.typed.all(name).filter_map(|link| link.parse().ok()).take(Proposal::MAX_ITEMS + 1).collect()
 }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let (record, evidence) = own_evidence(visit).await?;
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let (record, evidence) = own_evidence(context).await?;
     if !is_editable(&record) {
-        return task_list::show(visit, &record, &*evidence, Vec::new(), Vec::new());
+        return task_list::show(context, &record, &*evidence, Vec::new(), Vec::new());
     }
-    let about = visit.query_value(ABOUT).parse::<LinkTarget>().ok();
-    let name = visit.searched();
-    let mut links = ticked(visit, ADD);
-    links.extend(Box::pin(targets::search(visit, name)).await?);
+    let about = context.query_value(ABOUT).parse::<LinkTarget>().ok();
+    let name = context.searched();
+    let mut links = ticked(context, ADD);
+    links.extend(Box::pin(targets::search(context, name)).await?);
     links.extend(evidence.links.iter().chain(&about).cloned());
-    let all = Target::of(visit, Vec::from_iter(links)).await?;
+    let all = Target::of(context, Vec::from_iter(links)).await?;
     let marking = targets::marking(&all).and(&HighestMarking::of([record.banner.as_str()]));
     let (mut found, mut attached) = (Vec::new(), Vec::new());
     for Target { link, cell, is_available, .. } in all {
@@ -83,27 +83,27 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
     let nothing = (found.is_empty() && !name.is_empty()).then_some(words.nothing);
     let limit = (found.len() >= CHOICES_MAX).then(|| fill(words.add_hint, &[&CHOICES_MAX.to_string()]));
     let lists = [
-        visit.choices(ADD, words.add, found).hint(limit.unwrap_or_default()),
-        visit.choices(REMOVE, words.remove, attached),
+        context.choices(ADD, words.add, found).hint(limit.unwrap_or_default()),
+        context.choices(REMOVE, words.remove, attached),
     ];
     let items = Vec::from_iter(lists.into_iter().filter(|it| !it.choices.is_empty()).map(|it| it.many().into()));
     let mut confirm = Confirm::new(language, step_page::effect(language, &record), words.save);
     correction::offer(language, &record, &mut confirm);
     let (field, value) = correction::hidden_field(&record);
-    let form = (!items.is_empty()).then(|| CompleteForm::new(visit.form(), items, confirm).hidden(field, value));
-    let page = Attach { words, search: visit.search(words.search, words.search_hint), nothing, form };
+    let form = (!items.is_empty()).then(|| CompleteForm::new(context.form(), items, confirm).hidden(field, value));
+    let page = Attach { words, search: context.search(words.search, words.search_hint), nothing, form };
     let content = PageContent::new(words.title, marking, &page)?.caption(&evidence.title);
     let content = content.breadcrumbs(vec![(evidence.title, format!("/evidence/{}", record.id))]);
-    content.cautions(share_warning(language, &record)).with_undecided(visit, record.id).await
+    content.cautions(share_warning(language, &record)).with_undecided(context, record.id).await
 }
 
 /// Only what was ticked changes, so a colleague's changes since the page was opened stay.
-pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    let (language, (record, mut evidence)) = (visit.language, own_evidence(visit).await?);
-    let (before, removed) = (evidence.links.clone(), ticked(visit, REMOVE));
-    let added = Vec::from_iter(ticked(visit, ADD).into_iter().filter(|link| !before.contains(link)));
+pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    let (language, (record, mut evidence)) = (context.language, own_evidence(context).await?);
+    let (before, removed) = (evidence.links.clone(), ticked(context, REMOVE));
+    let added = Vec::from_iter(ticked(context, ADD).into_iter().filter(|link| !before.contains(link)));
     // The node would hide a link to an unknown record from everybody, and nobody could remove it.
-    if Target::of(visit, added.clone()).await?.iter().any(|target| !target.is_available) {
+    if Target::of(context, added.clone()).await?.iter().any(|target| !target.is_available) {
         return Err(Problem::field(ADD, Words::of(language).gone));
     }
     evidence.links.retain(|link| !removed.contains(link));
@@ -113,9 +113,10 @@ pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
         return Ok(Done::new(to, step_page::Words::of(language).unchanged));
     }
     let document = Document::Evidence(evidence);
-    if correction::is_pressed(visit) {
-        return correction::request(visit, &record, &document, to, Problem::from).await;
+    if correction::is_pressed(context) {
+        return correction::request(context, &record, &document, to, Problem::from).await;
     }
-    let saved = Record::update(visit.node(), record.id, record.etag, &document, correction::ends_shares(visit)).await?;
+    let saved =
+        Record::update(context.node(), record.id, record.etag, &document, correction::ends_shares(context)).await?;
     Ok(Done::new(to, step_page::saved(language, &record, &language.record_title(&saved))).marked(&saved.banner))
 }

@@ -64,41 +64,44 @@ fn registered(record: &Record) -> Option<(Hex32, Option<u64>)> {
     Some((sources.sha256?, sources.bytes.map(|bytes| bytes.get())))
 }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let words = Words::of(visit.language);
-    let record = record_of(visit).await?;
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let words = Words::of(context.language);
+    let record = record_of(context).await?;
     if record.kind != RecordKind::Evidence {
         return Err(Problem::Missing);
     }
     if registered(&record).is_none() {
         let page = RecordPage { warning: words.unknown.to_owned(), ..RecordPage::default() };
-        return page.below(visit, words.title, &record).await;
+        return page.below(context, words.title, &record).await;
     }
-    let labels = new::Words::of(visit.language);
+    let labels = new::Words::of(context.language);
     let page = Page {
         lead: words.lead,
         words: labels,
-        form: visit.form(),
-        file: vec![visit.field("sha256", labels.sha256).hint(labels.sha256_hint), visit.field("bytes", labels.bytes)],
-        confirm: Confirm::new(visit.language, words.sentence, words.title),
+        form: context.form(),
+        file: vec![
+            context.field("sha256", labels.sha256).hint(labels.sha256_hint),
+            context.field("bytes", labels.bytes),
+        ],
+        confirm: Confirm::new(context.language, words.sentence, words.title),
     };
-    let name = visit.language.record_title(&record);
+    let name = context.language.record_title(&record);
     let content = PageContent::new(words.title, HighestMarking::of([record.banner.as_str()]), &page)?;
     Ok(content.caption(&name).breadcrumbs(vec![(name, page_of(&record))]))
 }
 
-pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    let words = Words::of(visit.language);
-    let labels = new::Words::of(visit.language);
-    let record = record_of(visit).await?;
+pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    let words = Words::of(context.language);
+    let labels = new::Words::of(context.language);
+    let record = record_of(context).await?;
     let (expected, expected_bytes) = registered(&record).ok_or(Problem::Missing)?;
-    let found = visit.typed("sha256").to_lowercase().parse::<Hex32>();
+    let found = context.typed("sha256").to_lowercase().parse::<Hex32>();
     let found = found.map_err(|_| Problem::field("sha256", labels.no_sha256))?;
-    let bytes = Some(visit.typed("bytes")).filter(|typed| !typed.is_empty()).map(str::parse::<u64>).transpose();
+    let bytes = Some(context.typed("bytes")).filter(|typed| !typed.is_empty()).map(str::parse::<u64>).transpose();
     let bytes = bytes.map_err(|_| Problem::field("bytes", labels.no_bytes))?;
     let mut page = RecordPage {
         about: vec![Fact::new(words.of_file, found.to_string()), Fact::new(words.of_reference, expected.to_string())],
-        links: link(visit.language, &record).into_iter().collect(),
+        links: link(context.language, &record).into_iter().collect(),
         ..RecordPage::default()
     };
     let mut status = Cell::tag(words.other, Tone::Alarm);
@@ -111,5 +114,5 @@ pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
         page.lead = words.is_material.to_owned();
         status = Cell::tag(words.same, Tone::Calm);
     }
-    Ok(Done::show(page.below(visit, words.title, &record).await?.status(status)))
+    Ok(Done::show(page.below(context, words.title, &record).await?.status(status)))
 }

@@ -41,37 +41,37 @@ pub(super) fn title(language: Language) -> &'static str {
 }
 
 /// With `?remove=N`, the form removes that condition.
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words, (record, _)) = (visit.language, Words::of(visit.language), own_evidence(visit).await?);
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words, (record, _)) = (context.language, Words::of(context.language), own_evidence(context).await?);
     let in_force = Vec::from_iter(record.cautions.iter().filter_map(|caution| match &caution.code {
         Some(CautionCode::Condition { number, text, .. }) => Some((number.to_string(), text)),
         _ => None,
     }));
     let form = |field, sentence, button| {
-        CompleteForm::new(visit.form(), vec![field], Confirm::new(language, sentence, button))
+        CompleteForm::new(context.form(), vec![field], Confirm::new(language, sentence, button))
     };
     let mut page = RecordPage { lead: words.lead.to_owned(), ..RecordPage::default() };
-    if let Some((number, text)) = in_force.iter().find(|(number, _)| number == visit.carried("remove")) {
-        let reason = visit.field("reason", &fill(words.reason, &[text]));
+    if let Some((number, text)) = in_force.iter().find(|(number, _)| number == context.carried("remove")) {
+        let reason = context.field("reason", &fill(words.reason, &[text]));
         page.form = Some(form(reason.into(), words.remove_sentence, words.remove).hidden("remove", number));
     } else {
         page.form =
-            Some(form(visit.field("add", words.new).hint(words.new_hint).into(), words.add_sentence, words.add));
+            Some(form(context.field("add", words.new).hint(words.new_hint).into(), words.add_sentence, words.add));
         for (number, text) in in_force {
-            page.links.push(Cell::link(fill(words.remove_one, &[text]), format!("{}?remove={number}", visit.path)));
+            page.links.push(Cell::link(fill(words.remove_one, &[text]), format!("{}?remove={number}", context.path)));
         }
         if !record.shared_with.is_empty() {
             page.warning = fill(words.shared, &[&language.the_states(record.shared_with.iter().map(|it| it.as_str()))]);
         }
     }
-    Ok(page.below(visit, words.title, &record).await?.warning_of(language, &record.cautions))
+    Ok(page.below(context, words.title, &record).await?.warning_of(language, &record.cautions))
 }
 
-pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    let change = match visit.typed("remove").parse() {
-        Ok(number) => ConditionChange::Remove(number, visit.typed("reason").to_owned()),
-        Err(_) => ConditionChange::Add(visit.typed("add").to_owned()),
+pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    let change = match context.typed("remove").parse() {
+        Ok(number) => ConditionChange::Remove(number, context.typed("reason").to_owned()),
+        Err(_) => ConditionChange::Add(context.typed("add").to_owned()),
     };
-    Record::change_conditions(visit.node(), visit.parsed_id("id")?, change).await?;
-    Ok(Done::new(&visit.path, Words::of(visit.language).saved))
+    Record::change_conditions(context.node(), context.parsed_id("id")?, change).await?;
+    Ok(Done::new(&context.path, Words::of(context.language).saved))
 }

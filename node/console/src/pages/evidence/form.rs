@@ -6,7 +6,7 @@ use crate::language::Language;
 use crate::language::texts::texts;
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::reader::FormReader;
-use crate::pages::editor::step::{Context, Draft, State, Step};
+use crate::pages::editor::step::{Draft, EditorContext, State, Step};
 use crate::pages::editor::{marking, sources};
 use crate::pages::related;
 
@@ -43,7 +43,7 @@ impl Draft for Evidence {
             title: |language| marking::Words::of(language).title,
             readers: |language| marking::Words::of(language).readers,
             state: |_| State::Completed,
-            groups: |context, evidence| marking::groups(context.visit.language, &context.parties, &evidence.marking),
+            groups: |editor, evidence| marking::groups(editor.context.language, &editor.parties, &evidence.marking),
             read: |reader, evidence| marking::read_into(reader, &mut evidence.marking),
         },
     ];
@@ -61,8 +61,8 @@ impl Draft for Evidence {
     }
 }
 
-fn description(context: &Context<'_>, it: &Evidence) -> Vec<Group> {
-    let (language, words) = (context.visit.language, Words::of(context.visit.language));
+fn description(editor: &EditorContext<'_>, it: &Evidence) -> Vec<Group> {
+    let (language, words) = (editor.context.language, Words::of(editor.context.language));
     let mut inputs = vec![
         Input::line("title", words.name, &it.title),
         Input::term(language, "material", words.material, "material", it.material.as_str()),

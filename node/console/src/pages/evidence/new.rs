@@ -62,69 +62,69 @@ struct Page {
 }
 
 /// What the evidence is added to, and the marking with which it begins.
-async fn beginning(visit: &RequestContext) -> Result<(Option<Target>, Marking), Problem> {
-    if visit.person.role != Role::Operator {
+async fn beginning(context: &RequestContext) -> Result<(Option<Target>, Marking), Problem> {
+    if context.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
-    let number = if visit.id("id").is_empty() { visit.carried(ABOUT) } else { visit.id("id") };
-    let target = Target::named(visit, number).await?;
+    let number = if context.id("id").is_empty() { context.carried(ABOUT) } else { context.id("id") };
+    let target = Target::named(context, number).await?;
     let Some(Target { link: LinkTarget::Record(id), .. }) = target else {
         return Ok((target, Marking::originator_only(Tier::Restricted)));
     };
-    let mut marking = Record::get(visit.node(), id).await?.marking().ok_or(Problem::Missing)?;
+    let mut marking = Record::get(context.node(), id).await?.marking().ok_or(Problem::Missing)?;
     // A partner's recipients and national wording do not apply to this ministry's record.
-    if id.originator() != visit.person.member {
+    if id.originator() != context.person.member {
         (marking.releasable_to, marking.national) = Default::default();
     }
     Ok((target, marking))
 }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let (labels, (target, marking)) = (form::Words::of(language), beginning(visit).await?);
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let (labels, (target, marking)) = (form::Words::of(language), beginning(context).await?);
     let materials = MATERIALS.map(|code| Choice::new(code, language.term("material", code)));
     let page = Page {
         words,
         labels,
         target: target.iter().map(|it| it.link.to_string()).collect(),
-        form: visit.form(),
+        form: context.form(),
         file: vec![
-            visit.field("sha256", words.sha256).hint(words.sha256_hint),
-            visit.field("bytes", words.bytes),
-            visit.field("file_name", words.file_name),
+            context.field("sha256", words.sha256).hint(words.sha256_hint),
+            context.field("bytes", words.bytes),
+            context.field("file_name", words.file_name),
         ],
         about: vec![
-            visit.field("title", labels.name).hint(words.name_hint),
-            visit.field("description", labels.description).rows(4),
-            visit.field("holder", labels.holder).hint(labels.holder_hint),
-            visit.field("locator", labels.locator).hint(labels.locator_hint),
+            context.field("title", labels.name).hint(words.name_hint),
+            context.field("description", labels.description).rows(4),
+            context.field("holder", labels.holder).hint(labels.holder_hint),
+            context.field("locator", labels.locator).hint(labels.locator_hint),
         ],
-        material: visit.choices("material", labels.material, materials.into()),
-        marking: Section::new(words.marking, words.marking_hint, marking::items(visit, &marking).await?),
+        material: context.choices("material", labels.material, materials.into()),
+        marking: Section::new(words.marking, words.marking_hint, marking::items(context, &marking).await?),
         confirm: Confirm::new(language, words.sentence, words.send),
     };
     // The name stays out of the title, which browsers keep in their history.
     let content =
-        PageContent::new(words.title, targets::marking(target.as_slice()).and(&marking::chosen(visit)), &page)?;
+        PageContent::new(words.title, targets::marking(target.as_slice()).and(&marking::chosen(context)), &page)?;
     let Some(Target { cell, .. }) = target else { return Ok(content) };
     Ok(content.caption(&cell.text).breadcrumbs(vec![(cell.text, cell.to)]))
 }
 
-pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    let words = Words::of(visit.language);
-    let (target, marking) = beginning(visit).await?;
-    let evidence = evidence(visit, target, marking)?;
-    let created = Record::create(visit.node(), &Document::Evidence(Box::new(evidence)), None).await?;
-    let message = fill(words.done, &[&visit.language.record_title(&created)]);
+pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    let words = Words::of(context.language);
+    let (target, marking) = beginning(context).await?;
+    let evidence = evidence(context, target, marking)?;
+    let created = Record::create(context.node(), &Document::Evidence(Box::new(evidence)), None).await?;
+    let message = fill(words.done, &[&context.language.record_title(&created)]);
     Ok(Done::new(format!("/evidence/{}", created.id), message).marked(&created.banner))
 }
 
-fn evidence(visit: &RequestContext, target: Option<Target>, marking: Marking) -> Result<Evidence, Problem> {
-    let words = Words::of(visit.language);
-    let text = |name: &str| Some(visit.typed(name).to_owned()).filter(|text| !text.is_empty());
+fn evidence(context: &RequestContext, target: Option<Target>, marking: Marking) -> Result<Evidence, Problem> {
+    let words = Words::of(context.language);
+    let text = |name: &str| Some(context.typed(name).to_owned()).filter(|text| !text.is_empty());
     let file_name = text("file_name").map(|name| name.chars().take(Proposal::TITLE_MAX_CHARS).collect());
-    let (title, material) = (text("title").or(file_name), visit.typed("material").parse().ok());
-    let sha256 = without_separators(visit.typed("sha256")).to_ascii_lowercase().parse::<Hex32>().ok();
+    let (title, material) = (text("title").or(file_name), context.typed("material").parse().ok());
+    let sha256 = without_separators(context.typed("sha256")).to_ascii_lowercase().parse::<Hex32>().ok();
     let bytes = text("bytes").map(|bytes| without_separators(&bytes).parse().ok().and_then(SafeInt::new));
     let checks = [
         (sha256.is_none(), "sha256", words.no_sha256),
@@ -139,7 +139,7 @@ fn evidence(visit: &RequestContext, target: Option<Target>, marking: Marking) ->
     };
     Ok(Evidence {
         title,
-        marking: marking::read(visit, marking)?,
+        marking: marking::read(context, marking)?,
         material,
         description: text("description"),
         holder: text("holder"),

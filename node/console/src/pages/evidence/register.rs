@@ -44,26 +44,26 @@ struct Register {
 }
 
 /// With a target in the address, it lists the references that can be attached to that.
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let title = visit.searched().to_owned();
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let title = context.searched().to_owned();
     let mut filter = RecordFilter { title, ..RecordFilter::of_kind(RecordKind::Evidence) };
-    let (all, has_more) = Record::list(visit.node(), &filter, LISTED_MAX).await?;
+    let (all, has_more) = Record::list(context.node(), &filter, LISTED_MAX).await?;
     let (mut received, mut own): (Vec<_>, Vec<_>) = all.into_iter().partition(|it| it.state == RecordState::Received);
     // The node lists own records first.
     if has_more {
         filter.state = Some(RecordState::Received);
-        received = Record::list(visit.node(), &filter, LISTED_MAX).await?.0;
+        received = Record::list(context.node(), &filter, LISTED_MAX).await?.0;
     }
-    let target = Target::named(visit, visit.query_value(ABOUT)).await?;
-    let mut search = visit.search(words.search, words.search_hint);
+    let target = Target::named(context, context.query_value(ABOUT)).await?;
+    let mut search = context.search(words.search, words.search_hint);
     if target.is_some() {
         own.retain(is_editable);
         received.clear();
-        search = search.kept(&[(ABOUT, visit.query_value(ABOUT))]);
+        search = search.kept(&[(ABOUT, context.query_value(ABOUT))]);
     }
     let listing = |key, caption, records: &[Record]| {
-        let mut table = related::table(visit, caption, records);
+        let mut table = related::table(context, caption, records);
         table.columns.push(words.changed);
         for (row, record) in table.rows.iter_mut().zip(records) {
             row.push(language.time(record.update_time).into());
@@ -71,12 +71,12 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
                 name.to = format!("{}/attach?{ABOUT}={}", name.to, target.link);
             }
         }
-        visit.named_listing(key, table)
+        context.named_listing(key, table)
     };
     let of_partners = target.is_none().then(|| listing("partners", words.received, &received));
     let page = Register {
         intro: target.as_ref().map_or(words.intro.to_owned(), |it| fill(words.choose, &[&it.cell.text])),
-        new: (visit.person.role == Role::Operator && target.is_none()).then_some(words.new),
+        new: (context.person.role == Role::Operator && target.is_none()).then_some(words.new),
         more: if has_more { fill(words.more, &[&LISTED_MAX.to_string()]) } else { String::new() },
         search,
         listings: [listing("", words.own, &own)].into_iter().chain(of_partners).collect(),

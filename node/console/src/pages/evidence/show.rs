@@ -57,19 +57,19 @@ struct EvidencePage {
     change_marking: Cell,
 }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let record = record_of(visit).await?;
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let record = record_of(context).await?;
     if record.kind != RecordKind::Evidence {
         return Err(Problem::Missing);
     }
     let own = record.own_document().ok();
-    let share = match own.as_ref().filter(|_| visit.person.role == Role::Operator && !record.is_withdrawn_or_recalled())
-    {
-        Some(own) => Some(share::offer(visit, &record, own.marking(), &[]).await?),
-        None => None,
-    };
-    let has_custody = own.is_some() && visit.person.role == Role::Operator;
+    let share =
+        match own.as_ref().filter(|_| context.person.role == Role::Operator && !record.is_withdrawn_or_recalled()) {
+            Some(own) => Some(share::offer(context, &record, own.marking(), &[]).await?),
+            None => None,
+        };
+    let has_custody = own.is_some() && context.person.role == Role::Operator;
     let custody = has_custody.then(|| Cell::link(words.custody, format!("/evidence/{}/handover", record.id)));
     let changes = [
         (words.edit, "edit"),
@@ -78,7 +78,7 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
     ];
     let changes = changes.map(|(text, page)| Cell::link(text, format!("/evidence/{}/{page}", record.id)));
     let changes = changes.into_iter().filter(|_| share.is_some());
-    let targets = Target::of(visit, record.links()).await?;
+    let targets = Target::of(context, record.links()).await?;
     let marking = targets::marking(&targets).and(&HighestMarking::of([record.banner.as_str()]));
     let page = EvidencePage {
         words,
@@ -87,10 +87,10 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
             None => fill(words.received, &[&language.the(record.originator.as_str())]),
         },
         about: about(language, &record, own.as_ref(), targets),
-        change_marking: marking::link(language, &record, &visit.path),
+        change_marking: marking::link(language, &record, &context.path),
         actions: Actions::of(
             language,
-            changes.chain(custody).chain(check::link(language, &record)).chain(record_actions::links(visit, &record)),
+            changes.chain(custody).chain(check::link(language, &record)).chain(record_actions::links(context, &record)),
         ),
         can_share: share.is_some(),
         share: share.flatten(),
@@ -99,11 +99,11 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
     let title = if title.is_empty() { words.no_title } else { &title };
     let content =
         PageContent::new(title, marking, &page)?.caption(words.caption).status(related::status(language, &record));
-    Box::pin(content.warning_of(language, &record.cautions).with_undecided(visit, record.id)).await
+    Box::pin(content.warning_of(language, &record.cautions).with_undecided(context, record.id)).await
 }
 
-pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    share::ask(visit, format!("/evidence/{}", visit.id("id"))).await
+pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    share::ask(context, format!("/evidence/{}", context.id("id"))).await
 }
 
 /// The parts for the views `read` and `read_sources`: all of an own reference, the released parts of a partner's.

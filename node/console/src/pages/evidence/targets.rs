@@ -35,8 +35,8 @@ pub(super) struct Target {
 
 impl Target {
     /// The targets of these links, in their order. No record is opened.
-    pub(super) async fn of(visit: &RequestContext, links: Vec<LinkTarget>) -> Result<Vec<Self>, Problem> {
-        let (language, words, node) = (visit.language, Words::of(visit.language), visit.node());
+    pub(super) async fn of(context: &RequestContext, links: Vec<LinkTarget>) -> Result<Vec<Self>, Problem> {
+        let (language, words, node) = (context.language, Words::of(context.language), context.node());
         let (mut records, mut entries) = (Vec::new(), Vec::new());
         for link in &links {
             match link {
@@ -66,11 +66,11 @@ impl Target {
     }
 
     /// The available target with this number. `None` for an empty text.
-    pub(super) async fn named(visit: &RequestContext, number: &str) -> Result<Option<Self>, Problem> {
+    pub(super) async fn named(context: &RequestContext, number: &str) -> Result<Option<Self>, Problem> {
         if number.is_empty() {
             return Ok(None);
         }
-        let found = Self::of(visit, vec![number.parse().map_err(|_| Problem::Missing)?]).await?.pop();
+        let found = Self::of(context, vec![number.parse().map_err(|_| Problem::Missing)?]).await?.pop();
         found.filter(|it| it.is_available).map(Some).ok_or(Problem::Missing)
     }
 }
@@ -80,15 +80,15 @@ pub(super) fn marking(targets: &[Target]) -> HighestMarking {
 }
 
 /// The first entries, proposals and incidents with this name, title or number.
-pub(super) async fn search(visit: &RequestContext, text: &str) -> Result<Vec<LinkTarget>, Problem> {
+pub(super) async fn search(context: &RequestContext, text: &str) -> Result<Vec<LinkTarget>, Problem> {
     if text.is_empty() {
         return Ok(Vec::new());
     }
-    let entries = entry_search::ends(visit, text).await?.into_iter().filter_map(|end| end.entry);
+    let entries = entry_search::ends(context, text).await?.into_iter().filter_map(|end| end.entry);
     let mut found = Vec::from_iter(entries.map(LinkTarget::Entry).chain(text.to_uppercase().parse()));
     for kind in [RecordKind::Proposal, RecordKind::Incident] {
         let filter = RecordFilter { title: text.to_owned(), ..RecordFilter::of_kind(kind) };
-        let (records, _) = Record::list(visit.node(), &filter, CHOICES_MAX).await?;
+        let (records, _) = Record::list(context.node(), &filter, CHOICES_MAX).await?;
         found.extend(records.iter().map(|record| LinkTarget::Record(record.id)));
     }
     Ok(found)

@@ -125,13 +125,17 @@ impl Batch {
         }
     }
 
-    pub(super) fn at(visit: &RequestContext) -> Result<Self, Problem> {
-        Self::ALL.into_iter().find(|batch| batch.path() == visit.path).ok_or(Problem::Missing)
+    pub(super) fn at(context: &RequestContext) -> Result<Self, Problem> {
+        Self::ALL.into_iter().find(|batch| batch.path() == context.path).ok_or(Problem::Missing)
     }
 
     /// The gaps that match, and that this batch can close now.
-    pub(super) async fn gaps(self, visit: &RequestContext, filter: &GapFilter) -> Result<Vec<(Gap, GapStep)>, Problem> {
-        let (mut gaps, _) = found::read(visit, filter).await?;
+    pub(super) async fn gaps(
+        self,
+        context: &RequestContext,
+        filter: &GapFilter,
+    ) -> Result<Vec<(Gap, GapStep)>, Problem> {
+        let (mut gaps, _) = found::read(context, filter).await?;
         gaps.retain(|(_, step)| self == Self::Dismiss || Self::of(*step) == Some(self));
         Ok(gaps)
     }

@@ -27,8 +27,8 @@ pub(super) const fn page(batch: Batch, call: &'static Rpc) -> Page {
         path: batch.path(),
         call,
         in_navigation: None,
-        show: |visit| Box::pin(show(visit)),
-        send: Some(|visit| Box::pin(send(visit))),
+        show: |context| Box::pin(show(context)),
+        send: Some(|context| Box::pin(send(context))),
     }
 }
 
@@ -37,72 +37,72 @@ fn tick_of(gap: &Gap) -> String {
     format!("{}_{}", gap.id, text_or_empty(gap.since))
 }
 
-async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (batch, selection) = (Batch::at(visit)?, Selection::of(visit));
+async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (batch, selection) = (Batch::at(context)?, Selection::of(context));
     if selection.is_confirmed {
-        return check(visit, batch, &selection).await;
+        return check(context, batch, &selection).await;
     }
-    let [title, intro, ..] = batch.texts(visit.language);
-    let mut gaps = batch.gaps(visit, &found::asked(visit)?).await?;
+    let [title, intro, ..] = batch.texts(context.language);
+    let mut gaps = batch.gaps(context, &found::asked(context)?).await?;
     // Remarks and reasons are offered only to somebody who has asked for them, and not among the routine.
-    if batch == Batch::Amend && [KIND, GAP, LIKE].iter().all(|name| visit.query_value(name).is_empty()) {
+    if batch == Batch::Amend && [KIND, GAP, LIKE].iter().all(|name| context.query_value(name).is_empty()) {
         gaps.retain(|(_, step)| *step != GapStep::ReadAndAmend);
     }
-    if !visit.query_value(LIKE).is_empty() {
+    if !context.query_value(LIKE).is_empty() {
         let has_it =
-            |group: &Vec<&(Gap, GapStep)>| group.iter().any(|(gap, _)| gap.id.to_string() == visit.query_value(LIKE));
+            |group: &Vec<&(Gap, GapStep)>| group.iter().any(|(gap, _)| gap.id.to_string() == context.query_value(LIKE));
         gaps = by_change(&gaps).into_iter().filter(has_it).flatten().cloned().collect();
     }
-    if let Some((gap, _)) = gaps.first().filter(|_| !visit.query_value(GAP).is_empty()) {
-        return check(visit, batch, &Selection::only(&tick_of(gap))).await;
+    if let Some((gap, _)) = gaps.first().filter(|_| !context.query_value(GAP).is_empty()) {
+        return check(context, batch, &Selection::only(&tick_of(gap))).await;
     }
     let page = Choose::new(
-        visit,
+        context,
         intro,
-        describe::table(visit, &gaps, |name, gap| name.tick(IDS, tick_of(gap), false)),
+        describe::table(context, &gaps, |name, gap| name.tick(IDS, tick_of(gap), false)),
         false,
     );
-    Ok(PageContent::new(title, HighestMarking::default(), &page)?.breadcrumbs(vec![gaps_link(visit.language)]))
+    Ok(PageContent::new(title, HighestMarking::default(), &page)?.breadcrumbs(vec![gaps_link(context.language)]))
 }
 
-async fn check(visit: &RequestContext, batch: Batch, selection: &Selection<'_>) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let mut gaps = batch.gaps(visit, &GapFilter::default()).await?;
+async fn check(context: &RequestContext, batch: Batch, selection: &Selection<'_>) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let mut gaps = batch.gaps(context, &GapFilter::default()).await?;
     gaps.retain(|(gap, _)| selection.offered.contains(tick_of(gap).as_str()));
     let items = match batch {
-        Batch::Draft | Batch::Amend => vec![drafts::tier_field(visit)],
+        Batch::Draft | Batch::Amend => vec![drafts::tier_field(context)],
         // One typed legal act must not reach the measures of several programmes.
-        Batch::Attach | Batch::Replace if gaps.len() > 1 && visit.query_value(PROGRAMME).is_empty() => Vec::new(),
-        Batch::Attach | Batch::Replace => drafts::measure_fields(visit),
-        Batch::End => vec![visit.field("ended", words.ended).hint(words.ended_hint).into()],
-        Batch::Dismiss => vec![visit.field("because", words.reason).rows(3).into()],
+        Batch::Attach | Batch::Replace if gaps.len() > 1 && context.query_value(PROGRAMME).is_empty() => Vec::new(),
+        Batch::Attach | Batch::Replace => drafts::measure_fields(context),
+        Batch::End => vec![context.field("ended", words.ended).hint(words.ended_hint).into()],
+        Batch::Dismiss => vec![context.field("because", words.reason).rows(3).into()],
     };
     let [title, _, sentence, button] = batch.texts(language);
-    let table = describe::table(visit, &gaps, |name, gap| selection.tick(name, &tick_of(gap)));
-    let page =
-        Check::new(visit, selection, table, items, Confirm::new(language, sentence, button)).keeping(visit, PROGRAMME);
+    let table = describe::table(context, &gaps, |name, gap| selection.tick(name, &tick_of(gap)));
+    let page = Check::new(context, selection, table, items, Confirm::new(language, sentence, button))
+        .keeping(context, PROGRAMME);
     Ok(PageContent::new(title, HighestMarking::default(), &page)?.breadcrumbs(vec![gaps_link(language)]))
 }
 
-async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    let (words, batch, selection) = (Words::of(visit.language), Batch::at(visit)?, Selection::of(visit));
-    selection.ensure_fits(visit.language)?;
+async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    let (words, batch, selection) = (Words::of(context.language), Batch::at(context)?, Selection::of(context));
+    selection.ensure_fits(context.language)?;
     if !selection.is_confirmed {
-        return check(visit, batch, &selection).await.map(Done::show);
+        return check(context, batch, &selection).await.map(Done::show);
     }
-    let gaps = batch.gaps(visit, &GapFilter::default()).await?.into_iter().map(|(gap, _)| gap);
+    let gaps = batch.gaps(context, &GapFilter::default()).await?.into_iter().map(|(gap, _)| gap);
     let gaps = Vec::from_iter(gaps.filter(|gap| selection.ticked.contains(tick_of(gap).as_str())));
     match batch {
         // INVARIANT: no call is made without a gap, because an empty filter selects all of them.
         _ if gaps.is_empty() => Ok(Done::new(GAPS_PATH, words.none_left)),
         _ if gaps.len() < selection.ticked.len() => Err(Problem::field(IDS, words.some_left)),
         Batch::Draft | Batch::Amend | Batch::Attach | Batch::Replace => {
-            Box::pin(drafts::create(visit, batch, &gaps)).await
+            Box::pin(drafts::create(context, batch, &gaps)).await
         }
-        Batch::End => Box::pin(end_measures(visit, &gaps)).await,
+        Batch::End => Box::pin(end_measures(context, &gaps)).await,
         Batch::Dismiss => {
             let ids = Vec::from_iter(gaps.iter().map(|gap| gap.id));
-            GapJudgement::dismiss_all(visit.node(), &ids, visit.typed("because")).await?;
+            GapJudgement::dismiss_all(context.node(), &ids, context.typed("because")).await?;
             Ok(Done::new(
                 GAPS_PATH,
                 fill(words.dismissed, &[&ids.len().to_string(), &selection.ticked.len().to_string()]),
@@ -111,18 +111,18 @@ async fn send(visit: &RequestContext) -> Result<Done, Problem> {
     }
 }
 
-async fn end_measures(visit: &RequestContext, gaps: &[Gap]) -> Result<Done, Problem> {
-    let typed = drafts::typed_date(visit, "ended")?;
+async fn end_measures(context: &RequestContext, gaps: &[Gap]) -> Result<Done, Problem> {
+    let typed = drafts::typed_date(context, "ended")?;
     let days = BTreeMap::from_iter(gaps.iter().filter_map(|gap| gap.entry.clone().zip(typed.or(gap.since))));
     let mut ends = Vec::new();
-    for entry in Entry::several(visit.node(), &Vec::from_iter(days.keys().cloned())).await? {
+    for entry in Entry::several(context.node(), &Vec::from_iter(days.keys().cloned())).await? {
         let Some(day) = days.get(&entry.id) else { continue };
-        ends.extend(entry.measures_of(visit.person.member).map(|it| (entry.id.clone(), it.id.clone(), *day)));
+        ends.extend(entry.measures_of(context.person.member).map(|it| (entry.id.clone(), it.id.clone(), *day)));
     }
-    let requested = comity_client::answer::measure::end_all(visit.node(), &ends).await?;
+    let requested = comity_client::answer::measure::end_all(context.node(), &ends).await?;
     let is_asked = |it: &ToSign| {
         let Command::EndMeasure(end) = &it.command else { return false };
         ends.contains(&(end.entry.clone(), end.measure.clone(), end.ended))
     };
-    report::requested(visit, requested, is_asked).await
+    report::requested(context, requested, is_asked).await
 }

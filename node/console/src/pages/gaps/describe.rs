@@ -83,23 +83,23 @@ texts! { pub(super) struct Words {
 const NAMES_MAX_CHARS: usize = 200;
 
 /// A table of gaps. `tick` adds a checkbox to the name of a gap.
-pub(super) fn table(visit: &RequestContext, gaps: &[(Gap, GapStep)], tick: impl Fn(Cell, &Gap) -> Cell) -> Table {
-    with_rows(visit.language, gaps.iter().map(|(gap, next)| row(visit, gap, *next, &tick)).collect())
+pub(super) fn table(context: &RequestContext, gaps: &[(Gap, GapStep)], tick: impl Fn(Cell, &Gap) -> Cell) -> Table {
+    with_rows(context.language, gaps.iter().map(|(gap, next)| row(context, gap, *next, &tick)).collect())
 }
 
 /// A table with one row for equal changes. `address` leads from the first of them to the form for all.
 pub(super) fn table_by_change(
-    visit: &RequestContext,
+    context: &RequestContext,
     gaps: &[(Gap, GapStep)],
     address: impl Fn(&Gap, GapStep) -> String,
 ) -> Table {
-    let language = visit.language;
+    let language = context.language;
     let row_of = |group: Vec<&(Gap, GapStep)>| {
         let (gap, next) = group.first()?;
         if group.len() == 1 {
-            return Some(row(visit, gap, *next, |name, _| name));
+            return Some(row(context, gap, *next, |name, _| name));
         }
-        let to = if visit.person.role == Role::Operator { address(gap, *next) } else { String::new() };
+        let to = if context.person.role == Role::Operator { address(gap, *next) } else { String::new() };
         let names: Vec<&str> = group.iter().map(|(gap, _)| gap.subject.as_str()).collect();
         let count = fill(Words::of(language).equal, &[&group.len().to_string()]);
         let who = Cell::link(count, to).note(Excerpt::of(&names.join("; "), NAMES_MAX_CHARS).text);
@@ -114,9 +114,9 @@ fn with_rows(language: Language, rows: Vec<Vec<Cell>>) -> Table {
     Table::new(language, words.gaps, &[words.who, words.what, words.next], rows)
 }
 
-fn row(visit: &RequestContext, gap: &Gap, next: GapStep, tick: impl Fn(Cell, &Gap) -> Cell) -> Vec<Cell> {
-    let language = visit.language;
-    let to = if visit.person.role == Role::Operator { gap_address(&gap.id) } else { String::new() };
+fn row(context: &RequestContext, gap: &Gap, next: GapStep, tick: impl Fn(Cell, &Gap) -> Cell) -> Vec<Cell> {
+    let language = context.language;
+    let to = if context.person.role == Role::Operator { gap_address(&gap.id) } else { String::new() };
     let who = Cell::link(subject(language, gap.kind, &gap.subject), to).note(text_or_empty(gap.entry.as_ref()));
     vec![tick(who, gap), what(language, gap), step(language, next)]
 }

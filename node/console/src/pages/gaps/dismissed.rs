@@ -37,37 +37,38 @@ pub(super) fn title(language: Language) -> &'static str {
     Words::of(language).title
 }
 
-pub(super) async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words, labels) = (visit.language, Words::of(visit.language), describe::Words::of(visit.language));
-    let rows = GapJudgement::dismissed(visit.node()).await?.into_iter().map(|gap| {
-        let to = if visit.person.role == Role::Operator { format!("{PATH}/{}", gap.id) } else { String::new() };
+pub(super) async fn list(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words, labels) =
+        (context.language, Words::of(context.language), describe::Words::of(context.language));
+    let rows = GapJudgement::dismissed(context.node()).await?.into_iter().map(|gap| {
+        let to = if context.person.role == Role::Operator { format!("{PATH}/{}", gap.id) } else { String::new() };
         vec![
             Cell::link(describe::subject(language, gap.kind, &gap.subject), to).note(text_or_empty(gap.entry)),
             Cell::from(describe::kind(language, gap.kind)).note(language.in_english(&gap.what)),
             gap.reason.into(),
-            Cell::from(language.time(gap.time)).note(visit.colleague(&gap.author.to_string())),
+            Cell::from(language.time(gap.time)).note(context.colleague(&gap.author.to_string())),
         ]
     });
     let table = Table::new(language, words.title, &[labels.who, labels.what, words.reason, words.when], rows.collect());
-    let page = ListingsPage::new(visit, words.intro, vec![visit.listing(table)]);
+    let page = ListingsPage::new(context, words.intro, vec![context.listing(table)]);
     PageContent::new(words.title, HighestMarking::default(), &page)
 }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words, id) = (visit.language, Words::of(visit.language), visit.parsed_id::<GapId>("gap")?);
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words, id) = (context.language, Words::of(context.language), context.parsed_id::<GapId>("gap")?);
     let gap =
-        GapJudgement::dismissed(visit.node()).await?.into_iter().find(|it| it.id == id).ok_or(Problem::Missing)?;
-    let items = vec![visit.field("because", words.reason).rows(3).into()];
-    let ask = CompleteForm::new(visit.form(), items, Confirm::new(language, words.sentence, words.reopen));
+        GapJudgement::dismissed(context.node()).await?.into_iter().find(|it| it.id == id).ok_or(Problem::Missing)?;
+    let items = vec![context.field("because", words.reason).rows(3).into()];
+    let ask = CompleteForm::new(context.form(), items, Confirm::new(language, words.sentence, words.reopen));
     let page = FormPage { intro: fill(words.was, &[&gap.reason]), ask };
     let title = fill(words.one, &[describe::subject(language, gap.kind, &gap.subject)]);
     let above = vec![gaps_link(language), (words.title.to_owned(), PATH.to_owned())];
     Ok(PageContent::new(title, HighestMarking::default(), &page)?.breadcrumbs(above))
 }
 
-pub(super) async fn reopen(visit: &RequestContext) -> Result<Done, Problem> {
-    let words = Words::of(visit.language);
-    match GapJudgement::reopen(visit.node(), visit.parsed_id("gap")?, visit.typed("because")).await {
+pub(super) async fn reopen(context: &RequestContext) -> Result<Done, Problem> {
+    let words = Words::of(context.language);
+    match GapJudgement::reopen(context.node(), context.parsed_id("gap")?, context.typed("because")).await {
         Err(error) if error.code() == Some(StatusCode::NotFound) => Err(Problem::field("because", words.gone)),
         reopened => Ok(Done::new(gap_address(&reopened?.id), words.reopened)),
     }

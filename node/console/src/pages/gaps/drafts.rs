@@ -59,11 +59,11 @@ const LEGAL_ACT: &str = "together.legal_act";
 const FROM: &str = "together.from";
 const IMPOSES: &str = "together.imposes";
 
-pub(super) fn tier_field(visit: &RequestContext) -> Item {
-    let tiers = Tier::ALL.map(|tier| Choice::new(tier.as_str(), visit.language.term("tier", tier.as_str())));
-    let mut field = visit.choices(TIER, Words::of(visit.language).tier, tiers.into());
+pub(super) fn tier_field(context: &RequestContext) -> Item {
+    let tiers = Tier::ALL.map(|tier| Choice::new(tier.as_str(), context.language.term("tier", tier.as_str())));
+    let mut field = context.choices(TIER, Words::of(context.language).tier, tiers.into());
     // The first step of a batch sends a form without this field.
-    let tier = visit.typed(TIER).parse().unwrap_or(Tier::Restricted);
+    let tier = context.typed(TIER).parse().unwrap_or(Tier::Restricted);
     field.choices.iter_mut().for_each(|choice| choice.is_chosen = choice.value == tier.as_str());
     field.into()
 }
@@ -73,37 +73,37 @@ pub(super) fn not_drafted(language: Language) -> &'static str {
     Words::of(language).not_amended
 }
 
-pub(super) fn typed_marking(visit: &RequestContext) -> Result<Marking, Problem> {
-    let tier = visit.typed(TIER).parse().map_err(|_| Problem::field(TIER, Words::of(visit.language).choose))?;
+pub(super) fn typed_marking(context: &RequestContext) -> Result<Marking, Problem> {
+    let tier = context.typed(TIER).parse().map_err(|_| Problem::field(TIER, Words::of(context.language).choose))?;
     Ok(Marking::originator_only(tier))
 }
 
 /// The fields for the parts of a measure that a list may lack.
-pub(super) fn measure_fields(visit: &RequestContext) -> Vec<Item> {
-    let words = Words::of(visit.language);
+pub(super) fn measure_fields(context: &RequestContext) -> Vec<Item> {
+    let words = Words::of(context.language);
     vec![
-        visit.field(LEGAL_ACT, words.legal_act).hint(words.only_if).into(),
-        visit.field(FROM, words.from).hint(words.only_if).into(),
-        visit.choices(IMPOSES, words.imposes, attach::kinds(visit.language, &[])).hint(words.only_if).many().into(),
+        context.field(LEGAL_ACT, words.legal_act).hint(words.only_if).into(),
+        context.field(FROM, words.from).hint(words.only_if).into(),
+        context.choices(IMPOSES, words.imposes, attach::kinds(context.language, &[])).hint(words.only_if).many().into(),
     ]
 }
 
 /// The date in a field that may be empty.
-pub(super) fn typed_date(visit: &RequestContext, name: &str) -> Result<Option<PartialDate>, Problem> {
-    let typed = Some(visit.typed(name)).filter(|text| !text.is_empty());
-    typed.map(|text| visit.language.read_date(text).map_err(|why| Problem::field(name, why))).transpose()
+pub(super) fn typed_date(context: &RequestContext, name: &str) -> Result<Option<PartialDate>, Problem> {
+    let typed = Some(context.typed(name)).filter(|text| !text.is_empty());
+    typed.map(|text| context.language.read_date(text).map_err(|why| Problem::field(name, why))).transpose()
 }
 
-pub(super) async fn create(visit: &RequestContext, batch: Batch, gaps: &[Gap]) -> Result<Done, Problem> {
-    let (node, replaces) = (visit.node(), batch == Batch::Replace);
-    let marking = matches!(batch, Batch::Draft | Batch::Amend).then(|| typed_marking(visit)).transpose()?;
+pub(super) async fn create(context: &RequestContext, batch: Batch, gaps: &[Gap]) -> Result<Done, Problem> {
+    let (node, replaces) = (context.node(), batch == Batch::Replace);
+    let marking = matches!(batch, Batch::Draft | Batch::Amend).then(|| typed_marking(context)).transpose()?;
     let given = GivenParts {
-        legal_act: Some(visit.typed(LEGAL_ACT).to_owned()).filter(|act| !act.is_empty()),
-        from: typed_date(visit, FROM)?,
-        imposes: visit.typed.all(IMPOSES).map(str::parse).collect::<Result<_, _>>().map_err(|_| Problem::OldForm)?,
+        legal_act: Some(context.typed(LEGAL_ACT).to_owned()).filter(|act| !act.is_empty()),
+        from: typed_date(context, FROM)?,
+        imposes: context.typed.all(IMPOSES).map(str::parse).collect::<Result<_, _>>().map_err(|_| Problem::OldForm)?,
         overwrite: false,
     };
-    let asked = GapFilter { programmes: found::asked(visit)?.programmes, ..GapFilter::default() };
+    let asked = GapFilter { programmes: found::asked(context)?.programmes, ..GapFilter::default() };
     let filter = if replaces {
         let entries = gaps.iter().filter_map(|gap| gap.entry.clone()).collect();
         GapFilter { entries, ..asked }.for_measures(node.member())
@@ -111,8 +111,8 @@ pub(super) async fn create(visit: &RequestContext, batch: Batch, gaps: &[Gap]) -
         GapFilter { ids: gaps.iter().map(|gap| gap.id).collect(), ..asked }
     };
     let made = GapDrafts::create_together(node, &filter, marking.as_ref(), &given, replaces).await?;
-    let page = report(visit.language, batch, gaps, &made);
-    Ok(Done::show(PageContent::new(batch.title(visit.language), HighestMarking::default(), &page)?))
+    let page = report(context.language, batch, gaps, &made);
+    Ok(Done::show(PageContent::new(batch.title(context.language), HighestMarking::default(), &page)?))
 }
 
 fn report(language: Language, batch: Batch, gaps: &[Gap], made: &GapDrafts) -> Report {

@@ -18,32 +18,33 @@ pub(super) const LIKE: &str = "like";
 pub(super) const PROGRAMME: &str = "programme";
 
 /// The gaps that the values after `?` select.
-pub(in crate::pages) fn asked(visit: &RequestContext) -> Result<GapFilter, Problem> {
+pub(in crate::pages) fn asked(context: &RequestContext) -> Result<GapFilter, Problem> {
     fn parsed<T: std::str::FromStr>(text: &str) -> Result<Vec<T>, Problem> {
         [text].into_iter().filter(|it| !it.is_empty()).map(|it| it.parse().map_err(|_| Problem::Missing)).collect()
     }
     Ok(GapFilter {
-        ids: parsed(visit.carried(GAP))?,
-        kinds: parsed(visit.carried(KIND))?,
-        programmes: parsed(visit.query_value(PROGRAMME))?,
-        name: visit.searched().to_owned(),
+        ids: parsed(context.carried(GAP))?,
+        kinds: parsed(context.carried(KIND))?,
+        programmes: parsed(context.query_value(PROGRAMME))?,
+        name: context.searched().to_owned(),
         ..GapFilter::default()
     })
 }
 
 /// The gaps that match, each with this state's next step, and what the steps depend on.
 pub(in crate::pages) async fn read(
-    visit: &RequestContext,
+    context: &RequestContext,
     filter: &GapFilter,
 ) -> Result<(Vec<(Gap, GapStep)>, GapSteps), Problem> {
-    let (found, steps) = try_join!(Box::pin(Gaps::all(visit.node(), filter)), Box::pin(GapSteps::get(visit.node())))?;
+    let (found, steps) =
+        try_join!(Box::pin(Gaps::all(context.node(), filter)), Box::pin(GapSteps::get(context.node())))?;
     let gaps = found.ok_or(Problem::NotMade)?.gaps;
     let next = Vec::from_iter(gaps.iter().map(|gap| steps.of(gap)));
     Ok((gaps.into_iter().zip(next).collect(), steps))
 }
 
 /// The entries with one of the [`asked`] gaps that a review or a delisting closes.
-pub(in crate::pages) async fn entries_to_review(visit: &RequestContext) -> Result<BTreeSet<EntryId>, Problem> {
-    let (gaps, _) = read(visit, &asked(visit)?).await?;
+pub(in crate::pages) async fn entries_to_review(context: &RequestContext) -> Result<BTreeSet<EntryId>, Problem> {
+    let (gaps, _) = read(context, &asked(context)?).await?;
     Ok(gaps.into_iter().filter(|(_, step)| *step == GapStep::Review).filter_map(|(gap, _)| gap.entry).collect())
 }

@@ -57,22 +57,25 @@ struct Group {
     actions: Vec<Cell>,
 }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words, filter) = (visit.language, Words::of(visit.language), found::asked(visit)?);
-    let (mut gaps, steps) = found::read(visit, &filter).await?;
-    let scope = ScopeVersion::get(visit.node(), 0).await?.scope().map_err(|_| Problem::NotMade)?;
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words, filter) = (context.language, Words::of(context.language), found::asked(context)?);
+    let (mut gaps, steps) = found::read(context, &filter).await?;
+    let scope = ScopeVersion::get(context.node(), 0).await?.scope().map_err(|_| Problem::NotMade)?;
     gaps.sort_by_key(|(_, step)| *step);
     let mut counts = BTreeMap::<(GapStep, _, &str), usize>::new();
     for (gap, step) in &gaps {
         *counts.entry((*step, gap.kind, &gap.kind_name)).or_default() += 1;
     }
     let groups = counts.into_iter().map(|((step, kind, code), count)| {
-        let can_act = visit.person.role == Role::Operator && kind.is_some();
-        let actions =
-            if can_act { actions::of_group(language, code, step, visit.query_value(Search::NAME)) } else { Vec::new() };
+        let can_act = context.person.role == Role::Operator && kind.is_some();
+        let actions = if can_act {
+            actions::of_group(language, code, step, context.query_value(Search::NAME))
+        } else {
+            Vec::new()
+        };
         Group { kind: describe::kind(language, kind), count, step: describe::step(language, step), actions }
     });
-    let mut neighbours = neighbours(visit);
+    let mut neighbours = neighbours(context);
     neighbours.push(Cell::link(measures::title(language), measures::PATH));
     neighbours.push(Cell::link(dismissed::title(language), dismissed::PATH));
     neighbours.extend((!filter.kinds.is_empty()).then(|| Cell::link(words.all_kinds, GAPS_PATH)));
@@ -85,8 +88,8 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
         neighbours,
         lacks: lacks.into_iter().flatten().collect(),
         groups: groups.collect(),
-        search: visit.search(words.search, words.search_hint).kept(&[(KIND, visit.query_value(KIND))]),
-        listing: visit.listing(describe::table_by_change(visit, &gaps, actions::of_equal_changes)),
+        search: context.search(words.search, words.search_hint).kept(&[(KIND, context.query_value(KIND))]),
+        listing: context.listing(describe::table_by_change(context, &gaps, actions::of_equal_changes)),
     };
     PageContent::new(Sections::of(language).gaps, HighestMarking::default(), &page)
 }

@@ -38,32 +38,32 @@ pub(super) fn title(language: Language) -> &'static str {
     Words::of(language).title
 }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let language = visit.language;
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let language = context.language;
     let words = Words::of(language);
-    let rows = ComparedMeasure::all(visit.node()).await?.into_iter().map(|measure| {
+    let rows = ComparedMeasure::all(context.node()).await?.into_iter().map(|measure| {
         let entry = measure.entry.to_string();
         let name = if measure.subject.is_empty() { &entry } else { &measure.subject };
         let listed = measure.record.as_ref().map(|_| parts(language, &measure.listed));
         vec![
             Cell::link(name, format!("/list/{entry}")).note(entry.clone()),
-            result(visit, &measure),
+            result(context, &measure),
             parts(language, &measure.published),
             listed.unwrap_or_default(),
         ]
     });
     let columns = [words.who, words.result, words.published, words.listed];
     let table = Table::new(language, words.title, &columns, rows.collect());
-    if let Some(file) = table.saved(visit, "measures") {
+    if let Some(file) = table.saved(context, "measures") {
         return Ok(file);
     }
-    let save = table.save(visit);
-    let page = ListingsPage::new(visit, words.intro, vec![visit.listing(table)]).with_link(save);
+    let save = table.save(context);
+    let page = ListingsPage::new(context, words.intro, vec![context.listing(table)]).with_link(save);
     Ok(PageContent::new(words.title, HighestMarking::default(), &page)?.breadcrumbs(vec![gaps_link(language)]))
 }
 
-fn result(visit: &RequestContext, measure: &ComparedMeasure) -> Cell {
-    let words = Words::of(visit.language);
+fn result(context: &RequestContext, measure: &ComparedMeasure) -> Cell {
+    let words = Words::of(context.language);
     let (text, tone) = match (&measure.record, measure.gap) {
         _ if measure.is_dismissed => (words.dismissed, Tone::Neutral),
         (None, _) if measure.differs => (words.unfitting, Tone::Waiting),
@@ -72,8 +72,8 @@ fn result(visit: &RequestContext, measure: &ComparedMeasure) -> Cell {
         (Some(_), gap) if gap.is_some() || measure.differs => (words.differs, Tone::Waiting),
         (Some(_), _) => (words.agrees, Tone::Neutral),
     };
-    let gap = measure.gap.filter(|_| !measure.is_dismissed && visit.person.role == Role::Operator);
-    let record = measure.record.as_ref().map(|record| source_record(visit.language, record));
+    let gap = measure.gap.filter(|_| !measure.is_dismissed && context.person.role == Role::Operator);
+    let record = measure.record.as_ref().map(|record| source_record(context.language, record));
     Cell { to: gap.as_ref().map(gap_address).unwrap_or_default(), ..Cell::tag(text, tone) }
         .note(record.unwrap_or_default())
 }

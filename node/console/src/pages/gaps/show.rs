@@ -51,23 +51,24 @@ struct Show {
     ask: Option<CompleteForm>,
 }
 
-fn filter(visit: &RequestContext) -> Result<GapFilter, Problem> {
-    Ok(GapFilter { ids: vec![visit.parsed_id("gap")?], ..GapFilter::default() })
+fn filter(context: &RequestContext) -> Result<GapFilter, Problem> {
+    Ok(GapFilter { ids: vec![context.parsed_id("gap")?], ..GapFilter::default() })
 }
 
 /// The gap in the address, its next step, and whether its subject has an undecided pair.
-async fn gap_of(visit: &RequestContext) -> Result<(Gap, GapStep, bool), Problem> {
-    let (mut gaps, steps) = found::read(visit, &filter(visit)?).await?;
+async fn gap_of(context: &RequestContext) -> Result<(Gap, GapStep, bool), Problem> {
+    let (mut gaps, steps) = found::read(context, &filter(context)?).await?;
     let (gap, step) = gaps.pop().ok_or(Problem::Missing)?;
     let has_pair = steps.undecided.pairs_of(&gap).next().is_some();
     Ok((gap, step, has_pair))
 }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words, labels) = (visit.language, Words::of(visit.language), describe::Words::of(visit.language));
-    let (gap, step, has_pair) = gap_of(visit).await?;
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words, labels) =
+        (context.language, Words::of(context.language), describe::Words::of(context.language));
+    let (gap, step, has_pair) = gap_of(context).await?;
     let records =
-        official::read(visit, gap.records.iter().filter(|it| it.entry().is_none()).cloned().collect()).await?;
+        official::read(context, gap.records.iter().filter(|it| it.entry().is_none()).cloned().collect()).await?;
     let entry = gap.entry.as_ref().map(|entry| Cell::link(entry.to_string(), format!("/list/{entry}")));
     let about = [
         Fact::several(labels.what, [describe::what(language, &gap)]),
@@ -88,15 +89,15 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
             .iter()
             .map(|it| (source_record(language, &it.record), designation_facts(language, it)))
             .collect(),
-        ask: drafts_text.then(|| CompleteForm::new(visit.form(), vec![drafts::tier_field(visit)], confirm)),
+        ask: drafts_text.then(|| CompleteForm::new(context.form(), vec![drafts::tier_field(context)], confirm)),
     };
     let title = fill(words.one, &[describe::subject(language, gap.kind, &gap.subject)]);
     Ok(PageContent::new(title, HighestMarking::default(), &page)?.breadcrumbs(vec![gaps_link(language)]))
 }
 
-pub(super) async fn draft(visit: &RequestContext) -> Result<Done, Problem> {
-    let words = Words::of(visit.language);
-    let created = GapDrafts::create(visit.node(), &filter(visit)?, &drafts::typed_marking(visit)?).await?;
+pub(super) async fn draft(context: &RequestContext) -> Result<Done, Problem> {
+    let words = Words::of(context.language);
+    let created = GapDrafts::create(context.node(), &filter(context)?, &drafts::typed_marking(context)?).await?;
     for draft in created.drafts {
         if let NewDraft::Proposal(id) = draft.what {
             let message = if draft.entry.is_some() { words.amended } else { words.begun };
@@ -104,9 +105,9 @@ pub(super) async fn draft(visit: &RequestContext) -> Result<Done, Problem> {
         }
     }
     // Somebody else has created a draft already, for this gap or for another one of its entry.
-    let (gap, ..) = gap_of(visit).await?;
+    let (gap, ..) = gap_of(context).await?;
     let Some(drafted) = gap.drafted else {
-        return Ok(Done::new(gap_address(&gap.id), drafts::not_drafted(visit.language)));
+        return Ok(Done::new(gap_address(&gap.id), drafts::not_drafted(context.language)));
     };
-    Ok(Done::new(actions::drafted(visit.language, &drafted).to, words.drafted_already))
+    Ok(Done::new(actions::drafted(context.language, &drafted).to, words.drafted_already))
 }

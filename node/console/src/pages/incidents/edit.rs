@@ -20,45 +20,45 @@ texts! { struct Words {
     intro: "A title, a date and a location are required. You can add attributions and sources afterwards.", "Le titre, la date et le lieu sont obligatoires. Vous pourrez ensuite ajouter les attributions et les sources.";
 } }
 
-pub(super) fn show_new(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let words = Words::of(visit.language);
-    let mut inputs = form::facts(visit.language, None);
-    inputs.push(marking::tier_input(visit.language, Tier::Restricted));
-    let form = StepForm::first(visit, words.intro.to_owned(), vec![Group::plain(inputs)]);
-    PageContent::new(words.title, marking::chosen(visit), &form)
+pub(super) fn show_new(context: &RequestContext) -> Result<PageContent, Problem> {
+    let words = Words::of(context.language);
+    let mut inputs = form::facts(context.language, None);
+    inputs.push(marking::tier_input(context.language, Tier::Restricted));
+    let form = StepForm::first(context, words.intro.to_owned(), vec![Group::plain(inputs)]);
+    PageContent::new(words.title, marking::chosen(context), &form)
 }
 
-pub(super) async fn create(visit: &RequestContext) -> Result<Done, Problem> {
-    let mut reader = FormReader::new(visit.language, visit.typed.clone());
+pub(super) async fn create(context: &RequestContext) -> Result<Done, Problem> {
+    let mut reader = FormReader::new(context.language, context.typed.clone());
     let mut marking = Marking::originator_only(Tier::Restricted);
     marking::read_tier(&mut reader, &mut marking);
     let incident = form::read_facts(&mut reader, marking);
     reader.check()?;
     let document = Document::Incident(incident.ok_or(Problem::NotMade)?);
     // This form had the fields of the first step.
-    Ok(created(visit, &Record::create(visit.node(), &document, None).await?, Incident::STEPS.get(1)))
+    Ok(created(context, &Record::create(context.node(), &document, None).await?, Incident::STEPS.get(1)))
 }
 
-async fn own_incident(visit: &RequestContext) -> Result<(Record, Incident), Problem> {
-    if visit.person.role != Role::Operator {
+async fn own_incident(context: &RequestContext) -> Result<(Record, Incident), Problem> {
+    if context.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
-    let record = Record::get(visit.node(), visit.parsed_id("id")?).await?;
+    let record = Record::get(context.node(), context.parsed_id("id")?).await?;
     let Ok(Document::Incident(incident)) = record.own_document() else { return Err(Problem::Missing) };
     Ok((record, incident))
 }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (record, incident) = own_incident(visit).await?;
-    let content = match StepPage::open(visit, &record, &incident).await? {
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (record, incident) = own_incident(context).await?;
+    let content = match StepPage::open(context, &record, &incident).await? {
         Some(page) => page.show()?,
-        None => task_list::show(visit, &record, &incident, Vec::new(), Vec::new())?,
+        None => task_list::show(context, &record, &incident, Vec::new(), Vec::new())?,
     };
-    content.with_undecided(visit, &record.id).await
+    content.with_undecided(context, &record.id).await
 }
 
-pub(super) async fn replace(visit: &RequestContext) -> Result<Done, Problem> {
-    let (record, incident) = own_incident(visit).await?;
-    let page = StepPage::open(visit, &record, &incident).await?.ok_or(Problem::Missing)?;
+pub(super) async fn replace(context: &RequestContext) -> Result<Done, Problem> {
+    let (record, incident) = own_incident(context).await?;
+    let page = StepPage::open(context, &record, &incident).await?.ok_or(Problem::Missing)?;
     Box::pin(page.save(page.read()?)).await
 }

@@ -7,7 +7,7 @@ use crate::language::Language;
 use crate::language::texts::texts;
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::reader::FormReader;
-use crate::pages::editor::step::{Context, Draft, State, Step};
+use crate::pages::editor::step::{Draft, EditorContext, State, Step};
 use crate::pages::editor::{marking, occurrence, sources};
 
 texts! { pub(super) struct Words {
@@ -37,7 +37,7 @@ impl Draft for Incident {
             title: |language| Words::of(language).facts,
             readers: |language| Words::of(language).readers,
             state: |_| State::Completed,
-            groups: |context, incident| vec![Group::plain(facts(context.visit.language, Some(incident)))],
+            groups: |editor, incident| vec![Group::plain(facts(editor.context.language, Some(incident)))],
             read: |reader, incident| {
                 if let Some(read) = read_facts(reader, incident.marking.clone()) {
                     *incident = Incident {
@@ -63,7 +63,7 @@ impl Draft for Incident {
             title: |language| sources::Words::of(language).title,
             readers: |language| sources::Words::of(language).readers,
             state: |incident| State::optional(incident.sources.is_empty()),
-            groups: |context, incident| sources::groups(context, &incident.sources),
+            groups: |editor, incident| sources::groups(editor, &incident.sources),
             read: |reader, incident| incident.sources = sources::read(reader),
         },
         Step {
@@ -71,7 +71,7 @@ impl Draft for Incident {
             title: |language| marking::Words::of(language).title,
             readers: |language| marking::Words::of(language).readers,
             state: |_| State::Completed,
-            groups: |context, incident| marking::groups(context.visit.language, &context.parties, &incident.marking),
+            groups: |editor, incident| marking::groups(editor.context.language, &editor.parties, &incident.marking),
             read: |reader, incident| marking::read_into(reader, &mut incident.marking),
         },
     ];
@@ -117,10 +117,10 @@ pub(super) fn read_facts(reader: &mut FormReader, marking: comity_core::Marking)
     })
 }
 
-fn attributions(context: &Context<'_>, incident: &Incident) -> Vec<Group> {
-    let language = context.visit.language;
+fn attributions(editor: &EditorContext<'_>, incident: &Incident) -> Vec<Group> {
+    let language = editor.context.language;
     let (words, labels) = (Words::of(language), occurrence::Words::of(language));
-    context.items("attributions", [words.numbered, words.new], &incident.attributions, |at, it| {
+    editor.items("attributions", [words.numbered, words.new], &incident.attributions, |at, it| {
         let date = it.and_then(|it| it.date).map(|date| language.dates(date));
         let finding = it.and_then(|it| it.finding.as_deref());
         vec![

@@ -75,18 +75,18 @@ pub(super) fn status(language: Language, record: &Record) -> Cell {
     }
 }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let record = Record::get(visit.node(), visit.parsed_id("id")?).await?;
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let record = Record::get(context.node(), context.parsed_id("id")?).await?;
     if record.kind != RecordKind::Incident {
         return Err(Problem::Missing);
     }
     let own = record.own_document().ok();
-    let editable = own.as_ref().filter(|_| visit.person.role == Role::Operator && !record.is_withdrawn_or_recalled());
+    let editable = own.as_ref().filter(|_| context.person.role == Role::Operator && !record.is_withdrawn_or_recalled());
     let target = LinkTarget::Record(record.id);
-    let evidence = Box::pin(related::about(visit, Some(target.clone()), RecordKind::Evidence)).await?;
+    let evidence = Box::pin(related::about(context, Some(target.clone()), RecordKind::Evidence)).await?;
     let offer = match editable {
-        Some(own) => share::offer(visit, &record, own.marking(), &evidence).await?,
+        Some(own) => share::offer(context, &record, own.marking(), &evidence).await?,
         None => None,
     };
     let mut details = match record.body() {
@@ -113,7 +113,7 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
         .chain(held::fact(language, &record))
         .chain(terms(language, &record));
     let is_withheld = details.is_empty() && record.state == RecordState::Received;
-    let takes_evidence = visit.person.role == Role::Operator && !is_withheld && !record.is_withdrawn_or_recalled();
+    let takes_evidence = context.person.role == Role::Operator && !is_withheld && !record.is_withdrawn_or_recalled();
     let add_evidence = takes_evidence.then(|| related::add_evidence(language, &target));
     let page = IncidentPage {
         words,
@@ -122,22 +122,22 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
         } else {
             String::new()
         },
-        actions: Actions::of(visit.language, add_evidence.into_iter().chain(record_actions::links(visit, &record))),
+        actions: Actions::of(context.language, add_evidence.into_iter().chain(record_actions::links(context, &record))),
         details,
         about: about.collect(),
         edit: editable.map(|_| format!("/incidents/{}/edit", record.id)),
         offer,
-        change_marking: marking::link(language, &record, &visit.path),
-        evidence: related::table(visit, related::Words::of(language).evidence, &evidence),
+        change_marking: marking::link(language, &record, &context.path),
+        evidence: related::table(context, related::Words::of(language).evidence, &evidence),
     };
     let marking = HighestMarking::of(evidence.iter().chain([&record]).map(|it| it.banner.as_str()));
     let content = PageContent::new(title(language, &record), marking, &page)?;
     let content = content.warning_of(language, &record.cautions_of_lost_version());
-    content.caption(words.caption).status(status(language, &record)).with_undecided(visit, &record.id).await
+    content.caption(words.caption).status(status(language, &record)).with_undecided(context, &record.id).await
 }
 
-pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    share::ask(visit, format!("/incidents/{}", visit.id("id"))).await
+pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    share::ask(context, format!("/incidents/{}", context.id("id"))).await
 }
 
 fn details(language: Language, incident: &IncidentRead) -> Vec<Fact> {

@@ -38,41 +38,41 @@ texts! { struct Words {
     not_named: "Its marking does not name the requester.", "Son marquage ne désigne pas le demandeur.";
 } }
 
-async fn received(visit: &RequestContext) -> Result<Record, Problem> {
-    let found = InquiryStatus::list(visit.node(), Some(visit.parsed_id("id")?)).await?.pop();
-    found.map(|it| it.record).filter(|record| record.originator != visit.person.member).ok_or(Problem::Missing)
+async fn received(context: &RequestContext) -> Result<Record, Problem> {
+    let found = InquiryStatus::list(context.node(), Some(context.parsed_id("id")?)).await?.pop();
+    found.map(|it| it.record).filter(|record| record.originator != context.person.member).ok_or(Problem::Missing)
 }
 
-pub(super) async fn answer_form(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (words, inquiry) = (Words::of(visit.language), received(visit).await?);
-    let mut own = InquiryStatus::fitting_records(visit.node(), inquiry.id).await?;
-    own.retain(|record| record.originator == visit.person.member);
+pub(super) async fn answer_form(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (words, inquiry) = (Words::of(context.language), received(context).await?);
+    let mut own = InquiryStatus::fitting_records(context.node(), inquiry.id).await?;
+    own.retain(|record| record.originator == context.person.member);
     let hint =
         if own.len() > CHOICES_MAX { fill(words.only_first, &[&CHOICES_MAX.to_string()]) } else { String::new() };
     own.truncate(CHOICES_MAX);
     // After a refusal, the typed records are listed too, each with its obstacle.
-    for id in Vec::from_iter(typed_numbers(visit).filter_map(|text| own_id(visit, text)).take(TYPED_MAX)) {
+    for id in Vec::from_iter(typed_numbers(context).filter_map(|text| own_id(context, text)).take(TYPED_MAX)) {
         if own.iter().all(|known| known.id != id) {
             let filter = RecordFilter { id_prefix: id.to_string(), ..RecordFilter::of_kind(id.kind()) };
-            let (found, _) = Record::list(visit.node(), &filter, 1).await?;
+            let (found, _) = Record::list(context.node(), &filter, 1).await?;
             own.extend(found.into_iter().filter(|it| !it.is_withdrawn_or_recalled() && it.about.is_none()));
         }
     }
-    let choices = visit.choices("records", words.records, choices(visit, &own, inquiry.originator).await?);
+    let choices = context.choices("records", words.records, choices(context, &own, inquiry.originator).await?);
     let mut items = Vec::from_iter((!own.is_empty()).then(|| choices.hint(hint).many().into()));
-    items.push(visit.field("others", words.others).hint(words.others_hint).rows(2).into());
-    let mut content = form(visit, &inquiry, words.answer_lead, items).below(visit, words.answer, &inquiry).await?;
+    items.push(context.field("others", words.others).hint(words.others_hint).rows(2).into());
+    let mut content = form(context, &inquiry, words.answer_lead, items).below(context, words.answer, &inquiry).await?;
     content.marking = content.marking.and(&HighestMarking::of(own.iter().map(|record| record.banner.as_str())));
     Ok(content)
 }
 
 /// Each record with what the asker would see of it.
-async fn choices(visit: &RequestContext, own: &[Record], asker: MemberId) -> Result<Vec<Choice>, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
+async fn choices(context: &RequestContext, own: &[Record], asker: MemberId) -> Result<Vec<Choice>, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
     let named = own.iter().filter(|record| record.marking().is_some_and(|it| it.releasable_to.contains(&asker)));
     let share =
         ShareRequest { records: named.map(|record| (record.id, None)).collect(), parties: vec![asker], until: None };
-    let reached = if share.records.is_empty() { Vec::new() } else { share.preview(visit.node()).await? };
+    let reached = if share.records.is_empty() { Vec::new() } else { share.preview(context.node()).await? };
     let choice = |record: &Record| {
         let reached = reached.iter().find(|it| it.record == record.id);
         let sees = match reached.map(|it| (it.sees, &it.obstacle)) {
@@ -87,48 +87,48 @@ async fn choices(visit: &RequestContext, own: &[Record], asker: MemberId) -> Res
             Some((AccessLevel::Unknown, _)) => record_page::Words::of(language).unknown,
         };
         let note = format!("{}, {}. {sees}", language.term("record", record.kind.as_str()), record.banner);
-        let link = reached.is_none().then(|| marking::link(language, record, &visit.path));
+        let link = reached.is_none().then(|| marking::link(language, record, &context.path));
         Choice { link, ..Choice::new(record.id.to_string(), language.record_title(record)).note(note) }
     };
     Ok(own.iter().map(choice).collect())
 }
 
-pub(super) async fn decline_form(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (words, inquiry) = (Words::of(visit.language), received(visit).await?);
-    form(visit, &inquiry, words.decline_lead, Vec::new()).below(visit, words.decline, &inquiry).await
+pub(super) async fn decline_form(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (words, inquiry) = (Words::of(context.language), received(context).await?);
+    form(context, &inquiry, words.decline_lead, Vec::new()).below(context, words.decline, &inquiry).await
 }
 
-fn form(visit: &RequestContext, inquiry: &Record, lead: &str, items: Vec<Item>) -> RecordPage {
-    let language = visit.language;
+fn form(context: &RequestContext, inquiry: &Record, lead: &str, items: Vec<Item>) -> RecordPage {
+    let language = context.language;
     let sentence = fill(Words::of(language).sentence, &[&language.to_state(inquiry.originator.as_str())]);
     let confirm = Confirm::new(language, sentence, record_page::Words::of(language).request_approval);
-    let form = CompleteForm::new(visit.form(), items, confirm).hidden("etag", inquiry.etag.to_string());
+    let form = CompleteForm::new(context.form(), items, confirm).hidden("etag", inquiry.etag.to_string());
     RecordPage { lead: lead.to_owned(), form: Some(form), ..RecordPage::default() }
 }
 
-fn typed_numbers(visit: &RequestContext) -> impl Iterator<Item = &str> {
-    visit.typed("others").split(|c: char| c.is_whitespace() || c == ',' || c == ';').filter(|text| !text.is_empty())
+fn typed_numbers(context: &RequestContext) -> impl Iterator<Item = &str> {
+    context.typed("others").split(|c: char| c.is_whitespace() || c == ',' || c == ';').filter(|text| !text.is_empty())
 }
 
-fn own_id(visit: &RequestContext, text: &str) -> Option<RecordId> {
-    text.to_uppercase().parse().ok().filter(|id: &RecordId| id.originator() == visit.person.member)
+fn own_id(context: &RequestContext, text: &str) -> Option<RecordId> {
+    text.to_uppercase().parse().ok().filter(|id: &RecordId| id.originator() == context.person.member)
 }
 
-pub(super) async fn answer(visit: &RequestContext) -> Result<Done, Problem> {
-    let words = Words::of(visit.language);
-    let own = |text: &str| own_id(visit, text).ok_or_else(|| Problem::field("others", fill(words.not_own, &[text])));
+pub(super) async fn answer(context: &RequestContext) -> Result<Done, Problem> {
+    let words = Words::of(context.language);
+    let own = |text: &str| own_id(context, text).ok_or_else(|| Problem::field("others", fill(words.not_own, &[text])));
     let records: Vec<RecordId> =
-        visit.typed.all("records").chain(typed_numbers(visit)).map(own).collect::<Result<_, _>>()?;
+        context.typed.all("records").chain(typed_numbers(context)).map(own).collect::<Result<_, _>>()?;
     if records.is_empty() {
         return Err(Problem::field("others", words.choose));
     }
-    send(visit, Some(&records)).await
+    send(context, Some(&records)).await
 }
 
 /// `None` declines.
-pub(super) async fn send(visit: &RequestContext, records: Option<&[RecordId]>) -> Result<Done, Problem> {
-    let (id, etag) = (visit.parsed_id("id")?, visit.typed("etag").parse().map_err(|_| Problem::Missing)?);
-    let approval = InquiryStatus::reply(visit.node(), (id, Some(etag)), records).await?;
+pub(super) async fn send(context: &RequestContext, records: Option<&[RecordId]>) -> Result<Done, Problem> {
+    let (id, etag) = (context.parsed_id("id")?, context.typed("etag").parse().map_err(|_| Problem::Missing)?);
+    let approval = InquiryStatus::reply(context.node(), (id, Some(etag)), records).await?;
     // There is no signed command for sharing.
-    Box::pin(signatures::deferred(visit, format!("/inquiries/{id}"), approval, |_| false)).await
+    Box::pin(signatures::deferred(context, format!("/inquiries/{id}"), approval, |_| false)).await
 }

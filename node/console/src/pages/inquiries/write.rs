@@ -52,9 +52,9 @@ impl Draft for Inquiry {
             title: |language| super::words::Words::of(language).request,
             readers: |language| Words::of(language).readers,
             state: |_| State::Completed,
-            groups: |context, inquiry| {
-                let (language, words) = (context.visit.language, Words::of(context.visit.language));
-                let attacks = context.items("incidents", [words.numbered, words.new], &inquiry.incidents, |at, it| {
+            groups: |editor, inquiry| {
+                let (language, words) = (editor.context.language, Words::of(editor.context.language));
+                let attacks = editor.items("incidents", [words.numbered, words.new], &inquiry.incidents, |at, it| {
                     occurrence::cited(language, at, it)
                 });
                 [inputs(language, Some(inquiry))].into_iter().chain(attacks).collect()
@@ -66,7 +66,7 @@ impl Draft for Inquiry {
             title: |language| marking::Words::of(language).title,
             readers: |language| marking::Words::of(language).readers,
             state: |_| State::Completed,
-            groups: |context, inquiry| marking::groups(context.visit.language, &context.parties, &inquiry.marking),
+            groups: |editor, inquiry| marking::groups(editor.context.language, &editor.parties, &inquiry.marking),
             read: |reader, inquiry| marking::read_into(reader, &mut inquiry.marking),
         },
     ];
@@ -126,47 +126,48 @@ fn not_past(language: Language, due: Date) -> Result<Date, &'static str> {
     if due < today { Err(Words::of(language).past) } else { Ok(due) }
 }
 
-pub(super) async fn show_new(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
+pub(super) async fn show_new(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
     let attack = Group::titled(words.new, "", occurrence::cited(language, "incidents[new]", None));
-    let marked = marking::groups(language, &roster::others(visit).await?, &Marking::originator_only(Tier::Restricted));
+    let marked =
+        marking::groups(language, &roster::others(context).await?, &Marking::originator_only(Tier::Restricted));
     let marked = marked.into_iter().map(|group| Group::titled(marking::Words::of(language).title, "", group.inputs));
     let groups = [inputs(language, None), attack].into_iter().chain(marked).collect();
-    PageContent::new(words.title, marking::chosen(visit), &StepForm::first(visit, words.intro.to_owned(), groups))
+    PageContent::new(words.title, marking::chosen(context), &StepForm::first(context, words.intro.to_owned(), groups))
 }
 
-pub(super) async fn create(visit: &RequestContext) -> Result<Done, Problem> {
-    let mut reader = FormReader::new(visit.language, visit.typed.clone());
+pub(super) async fn create(context: &RequestContext) -> Result<Done, Problem> {
+    let mut reader = FormReader::new(context.language, context.typed.clone());
     let mut inquiry = read(&mut reader, Marking::originator_only(Tier::Restricted));
     marking::read_into(&mut reader, &mut inquiry.marking);
     reader.check()?;
-    let record = Record::create(visit.node(), &inquiry.into_document(), None).await;
+    let record = Record::create(context.node(), &inquiry.into_document(), None).await;
     let record = record.map_err(|error| reader.on_page(error.into()))?;
-    Ok(Done { to: format!("/inquiries/{}", record.id), ..created::<Inquiry>(visit, &record, None) })
+    Ok(Done { to: format!("/inquiries/{}", record.id), ..created::<Inquiry>(context, &record, None) })
 }
 
-async fn own(visit: &RequestContext) -> Result<(Record, Inquiry), Problem> {
-    let record = for_operator(visit).await?;
+async fn own(context: &RequestContext) -> Result<(Record, Inquiry), Problem> {
+    let record = for_operator(context).await?;
     let Ok(Document::Inquiry(inquiry)) = record.own_document() else { return Err(Problem::Missing) };
     Ok((record, inquiry))
 }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (record, inquiry) = own(visit).await?;
-    let content = match StepPage::open(visit, &record, &inquiry).await? {
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (record, inquiry) = own(context).await?;
+    let content = match StepPage::open(context, &record, &inquiry).await? {
         Some(page) => page.show()?,
-        None => task_list::show(visit, &record, &inquiry, Vec::new(), Vec::new())?,
+        None => task_list::show(context, &record, &inquiry, Vec::new(), Vec::new())?,
     };
-    content.with_undecided(visit, &record.id).await
+    content.with_undecided(context, &record.id).await
 }
 
-pub(super) async fn replace(visit: &RequestContext) -> Result<Done, Problem> {
-    let (record, inquiry) = own(visit).await?;
-    let page = StepPage::open(visit, &record, &inquiry).await?.ok_or(Problem::Missing)?;
+pub(super) async fn replace(context: &RequestContext) -> Result<Done, Problem> {
+    let (record, inquiry) = own(context).await?;
+    let page = StepPage::open(context, &record, &inquiry).await?.ok_or(Problem::Missing)?;
     Box::pin(page.save(page.read()?)).await
 }
 
-pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    not_past(visit.language, own(visit).await?.1.due).map_err(|why| Problem::field("parties", why))?;
-    share::ask(visit, visit.path.clone()).await
+pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    not_past(context.language, own(context).await?.1.due).map_err(|why| Problem::field("parties", why))?;
+    share::ask(context, context.path.clone()).await
 }

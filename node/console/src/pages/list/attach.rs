@@ -38,32 +38,32 @@ const SEARCHED_MAX: usize = 50;
 /// The most frequent measures.
 const USUAL: [&str; 3] = ["asset_freeze", "travel_ban", "funds_ban"];
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    if visit.person.role != Role::Operator {
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    if context.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
-    let entry = entry_of(visit).await?;
+    let entry = entry_of(context).await?;
     let part = entry.unchecked_text();
     let sought: Vec<&str> = part.iter().flat_map(|part| &part.measures).map(|measure| measure.kind.as_str()).collect();
-    let mut items = fields(visit, &sought, programme(visit, std::slice::from_ref(&entry)).await?);
-    items.push(visit.field("measure.reference", words.reference).into());
+    let mut items = fields(context, &sought, programme(context, std::slice::from_ref(&entry)).await?);
+    items.push(context.field("measure.reference", words.reference).into());
     let confirm = Confirm::new(language, words.sentence, words.send);
-    let page = FormPage { intro: words.intro.to_owned(), ask: CompleteForm::new(visit.form(), items, confirm) };
+    let page = FormPage { intro: words.intro.to_owned(), ask: CompleteForm::new(context.form(), items, confirm) };
     let breadcrumbs = vec![(entry.subject.clone(), format!("/list/{}", entry.id))];
     Ok(PageContent::new(fill(words.title, &[&entry.subject]), HighestMarking::default(), &page)?
         .breadcrumbs(breadcrumbs))
 }
 
 /// The fields of a measure that do not depend on its subject. The kinds that are `sought` come first, and are ticked.
-pub(in crate::pages) fn fields(visit: &RequestContext, sought: &[&str], programme: String) -> Vec<Item> {
-    let words = Words::of(visit.language);
+pub(in crate::pages) fn fields(context: &RequestContext, sought: &[&str], programme: String) -> Vec<Item> {
+    let words = Words::of(context.language);
     vec![
-        visit.choices("measure.imposes", words.imposes, kinds(visit.language, sought)).many().into(),
-        visit.field("measure.legal_act", words.legal_act).hint(words.legal_act_hint).into(),
-        visit.field("measure.programme", words.programme).hint(words.programme_hint).value(programme).into(),
-        visit.field("measure.from", words.from).hint(words.from_hint).into(),
-        visit.field("measure.until", words.until).into(),
+        context.choices("measure.imposes", words.imposes, kinds(context.language, sought)).many().into(),
+        context.field("measure.legal_act", words.legal_act).hint(words.legal_act_hint).into(),
+        context.field("measure.programme", words.programme).hint(words.programme_hint).value(programme).into(),
+        context.field("measure.from", words.from).hint(words.from_hint).into(),
+        context.field("measure.until", words.until).into(),
     ]
 }
 
@@ -84,39 +84,39 @@ pub(in crate::pages) fn kinds(language: Language, sought: &[&str]) -> Vec<Choice
 }
 
 /// The programme that this state has named before, on these entries or on one of the first of the list. Empty if there is none.
-pub(in crate::pages) async fn programme(visit: &RequestContext, entries: &[Entry]) -> Result<String, Problem> {
+pub(in crate::pages) async fn programme(context: &RequestContext, entries: &[Entry]) -> Result<String, Problem> {
     let own = |entry: &Entry| {
-        let measure = entry.measures.iter().rfind(|measure| measure.member == visit.person.member);
+        let measure = entry.measures.iter().rfind(|measure| measure.member == context.person.member);
         measure.map(|measure| measure.programme.clone())
     };
     if let Some(programme) = entries.iter().find_map(own) {
         return Ok(programme);
     }
-    let (entries, _) = Entry::list(visit.node(), &EntryFilter::default(), SEARCHED_MAX).await?;
+    let (entries, _) = Entry::list(context.node(), &EntryFilter::default(), SEARCHED_MAX).await?;
     Ok(entries.iter().rev().find_map(own).unwrap_or_default())
 }
 
-pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    let entry: EntryId = visit.parsed_id("id")?;
-    let measure = typed_measure(visit)?;
-    let approval = answer::measure::attach(visit.node(), &entry, &measure).await?;
+pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    let entry: EntryId = context.parsed_id("id")?;
+    let measure = typed_measure(context)?;
+    let approval = answer::measure::attach(context.node(), &entry, &measure).await?;
     let is_asked = |command: &Command| matches!(command, Command::AttachMeasure(attach) if attach.entry == entry && attach.measure == measure);
-    signatures::deferred(visit, format!("/list/{entry}"), approval, is_asked).await
+    signatures::deferred(context, format!("/list/{entry}"), approval, is_asked).await
 }
 
-pub(in crate::pages) fn typed_measure(visit: &RequestContext) -> Result<Measure, Problem> {
-    let date = |name: &str| visit.language.read_date(visit.typed(name)).map_err(|why| Problem::field(name, why));
-    let optional = |name: &str| Some(visit.typed(name)).filter(|text| !text.is_empty()).map(str::to_owned);
-    let imposes: Result<Vec<Slug>, _> = visit.typed.all("measure.imposes").map(str::parse).collect();
+pub(in crate::pages) fn typed_measure(context: &RequestContext) -> Result<Measure, Problem> {
+    let date = |name: &str| context.language.read_date(context.typed(name)).map_err(|why| Problem::field(name, why));
+    let optional = |name: &str| Some(context.typed(name)).filter(|text| !text.is_empty()).map(str::to_owned);
+    let imposes: Result<Vec<Slug>, _> = context.typed.all("measure.imposes").map(str::parse).collect();
     // A measure needs an id that was never used. The id of the request is one.
-    let unique: String = visit.request_id().chars().filter(char::is_ascii_alphanumeric).take(10).collect();
-    let id = format!("{}-{}", visit.person.member, unique.to_ascii_uppercase());
+    let unique: String = context.request_id().chars().filter(char::is_ascii_alphanumeric).take(10).collect();
+    let id = format!("{}-{}", context.person.member, unique.to_ascii_uppercase());
     Ok(Measure {
         id: id.parse().map_err(|_| Problem::OldForm)?,
-        programme: visit.typed("measure.programme").to_owned(),
-        legal_act: visit.typed("measure.legal_act").to_owned(),
+        programme: context.typed("measure.programme").to_owned(),
+        legal_act: context.typed("measure.legal_act").to_owned(),
         reference: optional("measure.reference"),
-        imposes: imposes.map_err(|_| Problem::field("measure.imposes", Words::of(visit.language).choose))?,
+        imposes: imposes.map_err(|_| Problem::field("measure.imposes", Words::of(context.language).choose))?,
         from: date("measure.from")?,
         until: optional("measure.until").map(|_| date("measure.until")).transpose()?,
     })

@@ -33,11 +33,11 @@ struct ByState {
     pages: NextPage,
 }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words, from) = (visit.language, Words::of(visit.language), visit.query_value(NextPage::TOKEN));
-    let (mut entries, token) = Entry::page(visit.node(), &EntryFilter::default(), StateTable::ROWS_MAX, from).await?;
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words, from) = (context.language, Words::of(context.language), context.query_value(NextPage::TOKEN));
+    let (mut entries, token) = Entry::page(context.node(), &EntryFilter::default(), StateTable::ROWS_MAX, from).await?;
     entries.sort_by_cached_key(|entry| plain(&entry.subject));
-    let members = Roster::get(visit.node()).await?.members.into_iter();
+    let members = Roster::get(context.node()).await?.members.into_iter();
     let voters = members.filter(|it| it.voting && it.status == MemberStatus::Active).map(|it| it.member);
     let mut states = Vec::from_iter(BTreeSet::from_iter(voters.chain(entries.iter().flat_map(in_force))));
     states.sort_by_cached_key(|state| plain(language.member(state.as_str())));
@@ -68,7 +68,7 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
     let page = PageContent::new(
         words.title,
         HighestMarking::default(),
-        &ByState { note, table, pages: visit.next_page(&token) },
+        &ByState { note, table, pages: context.next_page(&token) },
     )?;
     Ok(page.breadcrumbs(vec![(super::words::Words::of(language).title.to_owned(), "/list".to_owned())]))
 }

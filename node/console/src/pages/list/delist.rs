@@ -35,12 +35,12 @@ texts! { pub(super) struct Words {
         "Une inscription radiée ne peut être annulée qu’après l’adoption de la version 4 des règles par les États.";
 } }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    if visit.person.role != Role::Operator {
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    if context.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
-    let entry = entry_of(visit).await?;
+    let entry = entry_of(context).await?;
     let [title, intro, question] = match entry.is_listed() {
         true => [words.title, words.intro, words.ground],
         false => [words.annul_title, words.annul_intro, words.annul_ground],
@@ -48,13 +48,13 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
     let (title, mut grounds, mut cautions) = (fill(title, &[&name(&entry)]), Vec::from(Ground::ALL), Vec::new());
     grounds.retain(|ground| entry.is_listed() || ground.annuls());
     for annuls in [false, true] {
-        if let Some(ballot) = Box::pin(ballot_in_the_way(visit, &entry.id, annuls)).await? {
+        if let Some(ballot) = Box::pin(ballot_in_the_way(context, &entry.id, annuls)).await? {
             grounds.retain(|ground| ground.annuls() != annuls);
             cautions.push(ballot);
         }
     }
     cautions.dedup_by(|a, b| a.sentences().eq(b.sentences()));
-    if !entry.is_listed() && ListStatus::get(visit.node()).await?.rules_version < 4 {
+    if !entry.is_listed() && ListStatus::get(context.node()).await?.rules_version < 4 {
         grounds.clear();
         cautions.push(words.needs_rules.into());
     }
@@ -68,31 +68,31 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
         choice.note(if ground.annuls() { words.erased } else { "" })
     });
     let items = vec![
-        visit.choices("ground", question, grounds.collect()).into(),
-        visit.field("statement", words.statement).rows(6).into(),
+        context.choices("ground", question, grounds.collect()).into(),
+        context.field("statement", words.statement).rows(6).into(),
     ];
     let confirm = Confirm::new(language, words.sentence, words.send);
-    let page = FormPage { intro: intro.to_owned(), ask: CompleteForm::new(visit.form(), items, confirm) };
+    let page = FormPage { intro: intro.to_owned(), ask: CompleteForm::new(context.form(), items, confirm) };
     let page = PageContent::new(title, HighestMarking::default(), &page)?.cautions(cautions);
-    page.breadcrumbs(breadcrumbs(language, &entry)).with_undecided(visit, &entry.id).await
+    page.breadcrumbs(breadcrumbs(language, &entry)).with_undecided(context, &entry.id).await
 }
 
-pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    let words = Words::of(visit.language);
-    let entry: EntryId = visit.parsed_id("id")?;
+pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    let words = Words::of(context.language);
+    let entry: EntryId = context.parsed_id("id")?;
     let to = format!("/list/{entry}");
-    let ground = Ground::ALL.into_iter().find(|ground| ground.as_str() == visit.typed("ground"));
+    let ground = Ground::ALL.into_iter().find(|ground| ground.as_str() == context.typed("ground"));
     let ground = ground.ok_or_else(|| Problem::field("ground", words.choose))?;
-    table_motion(visit, to, Motion::Delist { entry, ground }).await
+    table_motion(context, to, Motion::Delist { entry, ground }).await
 }
 
 /// Requests approval of a motion with the statement in the form. `to` is the next page.
-pub(super) async fn table_motion(visit: &RequestContext, to: String, motion: Motion) -> Result<Done, Problem> {
-    let (words, statement) = (Words::of(visit.language), visit.typed("statement").to_owned());
+pub(super) async fn table_motion(context: &RequestContext, to: String, motion: Motion) -> Result<Done, Problem> {
+    let (words, statement) = (Words::of(context.language), context.typed("statement").to_owned());
     if statement.is_empty() {
         return Err(Problem::field("statement", words.write));
     }
-    let approval = Ballot::table_motion(visit.node(), &motion, &statement).await?;
+    let approval = Ballot::table_motion(context.node(), &motion, &statement).await?;
     let text = Statement { statement };
-    signatures::deferred(visit, to, approval.clone(), |command| approval.tables(command, &motion, &text)).await
+    signatures::deferred(context, to, approval.clone(), |command| approval.tables(command, &motion, &text)).await
 }

@@ -46,22 +46,22 @@ struct End {
     entry: EntryId,
 }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    if visit.person.role != Role::Operator {
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    if context.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
-    let entry = entry_of(visit).await?;
-    let warning = measures_to_end(visit, &entry).map(|link| link.note).unwrap_or_default();
-    let keep = tick::offer(visit, Tick::MeasureKept, entry.id.to_string()).await?;
-    let page = End { words, warning, keep, ask: form(visit, &entry), entry: entry.id.clone() };
+    let entry = entry_of(context).await?;
+    let warning = measures_to_end(context, &entry).map(|link| link.note).unwrap_or_default();
+    let keep = tick::offer(context, Tick::MeasureKept, entry.id.to_string()).await?;
+    let page = End { words, warning, keep, ask: form(context, &entry), entry: entry.id.clone() };
     let page = PageContent::new(fill(words.title, &[&name(&entry)]), HighestMarking::default(), &page)?;
-    page.breadcrumbs(breadcrumbs(language, &entry)).with_undecided(visit, &entry.id).await
+    page.breadcrumbs(breadcrumbs(language, &entry)).with_undecided(context, &entry.id).await
 }
 
-fn form(visit: &RequestContext, entry: &Entry) -> Option<CompleteForm> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let own: Vec<&Measure> = entry.measures_of(visit.person.member).collect();
+fn form(context: &RequestContext, entry: &Entry) -> Option<CompleteForm> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let own: Vec<&Measure> = entry.measures_of(context.person.member).collect();
     let is_only = own.len() == 1;
     let choices = own.iter().map(|measure| {
         let from = fill(words.from, &[&language.date(measure.from)]);
@@ -71,22 +71,22 @@ fn form(visit: &RequestContext, entry: &Entry) -> Option<CompleteForm> {
         if is_only { choice.chosen() } else { choice }
     });
     let items = vec![
-        visit
+        context
             .choices("measure", words.which, choices.collect())
             .hint(if is_only { "" } else { words.one_by_one })
             .into(),
-        visit.field("ended", words.ended).hint(words.ended_hint).into(),
+        context.field("ended", words.ended).hint(words.ended_hint).into(),
     ];
     (!own.is_empty())
-        .then(|| CompleteForm::new(visit.form(), items, Confirm::new(language, words.sentence, words.send)))
+        .then(|| CompleteForm::new(context.form(), items, Confirm::new(language, words.sentence, words.send)))
 }
 
-pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let id: EntryId = visit.parsed_id("id")?;
-    let measure: MeasureId = visit.typed("measure").parse().map_err(|_| Problem::field("measure", words.choose))?;
-    let ended = language.read_date(visit.typed("ended")).map_err(|why| Problem::field("ended", why))?;
-    let approval = comity_client::answer::measure::end(visit.node(), &id, &measure, ended).await?;
+pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let id: EntryId = context.parsed_id("id")?;
+    let measure: MeasureId = context.typed("measure").parse().map_err(|_| Problem::field("measure", words.choose))?;
+    let ended = language.read_date(context.typed("ended")).map_err(|why| Problem::field("ended", why))?;
+    let approval = comity_client::answer::measure::end(context.node(), &id, &measure, ended).await?;
     let is_asked = |command: &Command| matches!(command, Command::EndMeasure(end) if end.entry == id && end.measure == measure && end.ended == ended);
-    signatures::deferred(visit, format!("/list/{id}"), approval, is_asked).await
+    signatures::deferred(context, format!("/list/{id}"), approval, is_asked).await
 }

@@ -56,7 +56,7 @@ pub(in crate::pages) fn breadcrumbs(language: Language, entry: &Entry) -> Vec<(S
 }
 
 /// The entry in the address.
-pub(super) async fn entry_of(visit: &RequestContext) -> Result<Entry, Problem> {
-    let id: EntryId = visit.parsed_id("id")?;
-    Ok(Entry::get(visit.node(), &id).await?)
+pub(super) async fn entry_of(context: &RequestContext) -> Result<Entry, Problem> {
+    let id: EntryId = context.parsed_id("id")?;
+    Ok(Entry::get(context.node(), &id).await?)
 }

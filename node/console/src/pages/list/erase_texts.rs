@@ -41,25 +41,26 @@ texts! { struct Words {
 } }
 
 /// The entries that this one links to, so that an earlier link to one of their records is known to stay.
-async fn linked_entries(visit: &RequestContext, entry: &Entry) -> Result<EntryGraph, Problem> {
+async fn linked_entries(context: &RequestContext, entry: &Entry) -> Result<EntryGraph, Problem> {
     let links = entry.text().map(|text| text.into_part().subject.links).unwrap_or_default();
     let ids = Vec::from_iter(links.iter().filter_map(Link::number));
-    let linked = Entry::with_texts(visit.node(), &ids).await?;
+    let linked = Entry::with_texts(context.node(), &ids).await?;
     let part = |it: &Entry| Some((it.id.clone(), LinkTargetStatus::Listed, LinkedText::of(&it.text().ok()?.subject)));
     Ok(EntryGraph::new(linked.iter().filter_map(part)))
 }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words, common) = (visit.language, Words::of(visit.language), delist::Words::of(visit.language));
-    if visit.person.role != Role::Operator {
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words, common) =
+        (context.language, Words::of(context.language), delist::Words::of(context.language));
+    if context.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
-    let entry = entry_of(visit).await?;
-    let (title, leaves) = (fill(words.title, &[&name(&entry)]), publications(visit, &entry.id).await?);
+    let entry = entry_of(context).await?;
+    let (title, leaves) = (fill(words.title, &[&name(&entry)]), publications(context, &entry.id).await?);
     let texts = EntryTexts::of(leaves.iter().map(|leaf| &leaf.publication));
     let most = texts.superseded() + usize::from(!entry.is_listed() && entry.merged_into.is_none());
     let offered = (1_usize..).zip(leaves.iter().filter(|leaf| leaf.sets_text())).take(most).skip(texts.erased);
-    let network = linked_entries(visit, &entry).await?;
+    let network = linked_entries(context, &entry).await?;
     let choices = Vec::from_iter(offered.filter_map(|(number, leaf)| {
         let lost = leaf.public_part()?.lost_by_erasure(entry.text().ok().as_deref(), &network);
         let lost = if lost.is_empty() { String::new() } else { language.parts(&lost.texts, &lost.fields) };
@@ -72,24 +73,25 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
         })
     }));
     let merged = entry.merged_into.is_some().then_some(words.merged);
-    let is_too_early = ListStatus::get(visit.node()).await?.rules_version < 4;
+    let is_too_early = ListStatus::get(context.node()).await?.rules_version < 4;
     if is_too_early || choices.is_empty() {
         let why = if is_too_early { words.needs_rules } else { merged.unwrap_or(words.none) };
         let page = PageContent { title, ..PageContent::default() };
         return Ok(page.breadcrumbs(breadcrumbs(language, &entry)).cautions([why]));
     }
     let items = vec![
-        visit.choices("count", words.which, choices).into(),
-        visit.field("statement", words.statement).hint(words.statement_hint).rows(4).into(),
+        context.choices("count", words.which, choices).into(),
+        context.field("statement", words.statement).hint(words.statement_hint).rows(4).into(),
     ];
-    let ask = CompleteForm::new(visit.form(), items, Confirm::new(language, common.sentence, common.send));
+    let ask = CompleteForm::new(context.form(), items, Confirm::new(language, common.sentence, common.send));
     let intro = Vec::from_iter([words.intro].into_iter().chain(merged)).join(" ");
     let page = PageContent::new(title, HighestMarking::default(), &FormPage { intro, ask })?;
-    page.breadcrumbs(breadcrumbs(language, &entry)).with_undecided(visit, &entry.id).await
+    page.breadcrumbs(breadcrumbs(language, &entry)).with_undecided(context, &entry.id).await
 }
 
-pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    let entry: EntryId = visit.parsed_id("id")?;
-    let count = visit.typed("count").parse().map_err(|_| Problem::field("count", Words::of(visit.language).choose))?;
-    delist::table_motion(visit, format!("/list/{entry}"), Motion::EraseTexts { entry, count }).await
+pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    let entry: EntryId = context.parsed_id("id")?;
+    let count =
+        context.typed("count").parse().map_err(|_| Problem::field("count", Words::of(context.language).choose))?;
+    delist::table_motion(context, format!("/list/{entry}"), Motion::EraseTexts { entry, count }).await
 }

@@ -30,12 +30,12 @@ texts! { struct Words {
 } }
 
 /// The history as a table, and the changes of the text.
-pub(super) async fn read(visit: &RequestContext, entry: &EntryId) -> Result<(Table, Vec<Change>), Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let leaves = publications(visit, entry).await?;
+pub(super) async fn read(context: &RequestContext, entry: &EntryId) -> Result<(Table, Vec<Change>), Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let leaves = publications(context, entry).await?;
     let mut texts = TextHistory::new(entry, &leaves);
     while let Some(merged) = texts.next_merged() {
-        texts.add(&publications(visit, &merged).await?);
+        texts.add(&publications(context, &merged).await?);
     }
     let mut rows = Vec::new();
     let mut changes = Vec::new();

@@ -58,61 +58,61 @@ struct MergeWith {
 }
 
 /// Asks for the other entry.
-async fn find_other(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let words = Words::of(visit.language);
-    let entry = entry_of(visit).await?;
+async fn find_other(context: &RequestContext) -> Result<PageContent, Problem> {
+    let words = Words::of(context.language);
+    let entry = entry_of(context).await?;
     let path = format!("/list/{}/merge", entry.id);
-    let typed = visit.searched();
+    let typed = context.searched();
     let mut found = Vec::new();
     if !typed.is_empty() {
-        let (others, _) = entry_search::page(visit, typed, false, entry_search::CHOICES_MAX, "").await?;
+        let (others, _) = entry_search::page(context, typed, false, entry_search::CHOICES_MAX, "").await?;
         for other in others.iter().filter(|other| other.is_listed() && other.id != entry.id) {
             found.push(Cell::link(name(other), format!("{path}?with={}", other.id)).note(other.id.to_string()));
         }
     }
-    let search = Search::new(visit.language, &path, typed, words.other, words.other_hint);
+    let search = Search::new(context.language, &path, typed, words.other, words.other_hint);
     let title = fill(words.find, &[&entry.id.to_string()]);
     let page = PageContent::new(title, HighestMarking::default(), &MergeWith { words, search, found })?;
-    Ok(page.breadcrumbs(breadcrumbs(visit.language, &entry)))
+    Ok(page.breadcrumbs(breadcrumbs(context.language, &entry)))
 }
 
 /// The two entries, the older one first.
-fn entries(visit: &RequestContext) -> Result<[EntryId; 2], Problem> {
-    let mut entries = [visit.parsed_id("id")?, visit.carried("with").parse().map_err(|_| Problem::Missing)?];
+fn entries(context: &RequestContext) -> Result<[EntryId; 2], Problem> {
+    let mut entries = [context.parsed_id("id")?, context.carried("with").parse().map_err(|_| Problem::Missing)?];
     entries.sort();
     Ok(entries)
 }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    if visit.person.role != Role::Operator {
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    if context.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
-    if visit.carried("with").is_empty() {
-        return find_other(visit).await;
+    if context.carried("with").is_empty() {
+        return find_other(context).await;
     }
-    let (language, words, entries) = (visit.language, Words::of(visit.language), entries(visit)?);
-    let (entry, [a, b]) = (entry_of(visit).await?, entries.each_ref().map(SourceRecord::of_entry));
-    let compared = SideBySide::read(visit, [&a, &b]).await?;
+    let (language, words, entries) = (context.language, Words::of(context.language), entries(context)?);
+    let (entry, [a, b]) = (entry_of(context).await?, entries.each_ref().map(SourceRecord::of_entry));
+    let compared = SideBySide::read(context, [&a, &b]).await?;
     let [older, newer] = [(&a, &compared.names[0]), (&b, &compared.names[1])];
     let [older, newer] = [older, newer].map(|(record, name)| Choice::new(&record.id, &record.id).note(name));
     let items = vec![
-        visit.choices("into", words.stays, vec![older.chosen(), newer]).into(),
-        visit.field("statement", words.statement).rows(4).into(),
+        context.choices("into", words.stays, vec![older.chosen(), newer]).into(),
+        context.field("statement", words.statement).rows(4).into(),
     ];
     let confirm = Confirm::new(language, words.sentence, words.send);
-    let ask = CompleteForm::new(visit.form(), items, confirm).hidden("with", visit.carried("with"));
+    let ask = CompleteForm::new(context.form(), items, confirm).hidden("with", context.carried("with"));
     let page = Merge { words, compared, tell_apart: pair_address(&a, &b), ask };
     let mut page = PageContent::new(fill(words.title, &[&a.id, &b.id]), HighestMarking::default(), &page)?;
     for id in &entries {
-        page = page.cautions(ballot_in_the_way(visit, id, false).await?);
+        page = page.cautions(ballot_in_the_way(context, id, false).await?);
     }
-    page.breadcrumbs(breadcrumbs(language, &entry)).with_undecided(visit, &entry.id).await
+    page.breadcrumbs(breadcrumbs(language, &entry)).with_undecided(context, &entry.id).await
 }
 
-pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    let (entry, into) = match (entries(visit)?, visit.typed("into").parse::<EntryId>()) {
+pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    let (entry, into) = match (entries(context)?, context.typed("into").parse::<EntryId>()) {
         ([into, entry] | [entry, into], Ok(chosen)) if into == chosen => (entry, into),
-        _ => return Err(Problem::field("into", Words::of(visit.language).choose)),
+        _ => return Err(Problem::field("into", Words::of(context.language).choose)),
     };
-    table_motion(visit, format!("/list/{entry}"), Motion::Merge { entry, into }).await
+    table_motion(context, format!("/list/{entry}"), Motion::Merge { entry, into }).await
 }

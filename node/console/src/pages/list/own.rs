@@ -21,25 +21,25 @@ texts! { struct Words {
     send: "Request approval", "Demander l’approbation";
 } }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    if visit.person.role != Role::Operator {
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    if context.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
-    let entry = entry_of(visit).await?;
+    let entry = entry_of(context).await?;
     let ask = CompleteForm::new(
-        visit.form(),
-        review_reasons::fields(visit),
+        context.form(),
+        review_reasons::fields(context),
         Confirm::new(language, words.sentence, words.send),
     );
     let page = FormPage { intro: words.intro.to_owned(), ask };
-    let page = PageContent::new(fill(words.title, &[&name(&entry)]), marking::chosen(visit), &page)?;
-    page.breadcrumbs(breadcrumbs(language, &entry)).with_undecided(visit, &entry.id).await
+    let page = PageContent::new(fill(words.title, &[&name(&entry)]), marking::chosen(context), &page)?;
+    page.breadcrumbs(breadcrumbs(language, &entry)).with_undecided(context, &entry.id).await
 }
 
-pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    let id: EntryId = visit.parsed_id("id")?;
-    let approval = Entry::review(visit.node(), &id, Some(review_reasons::typed(visit)?)).await?;
+pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    let id: EntryId = context.parsed_id("id")?;
+    let approval = Entry::review(context.node(), &id, Some(review_reasons::typed(context)?)).await?;
     let is_asked = |command: &Command| matches!(command, Command::Review(review) if review.entry == id);
-    signatures::deferred(visit, format!("/list/{id}"), approval, is_asked).await
+    signatures::deferred(context, format!("/list/{id}"), approval, is_asked).await
 }

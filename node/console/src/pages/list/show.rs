@@ -76,12 +76,12 @@ struct PublishedText {
 
 /// The part of a case page that is about its entry.
 pub(in crate::pages) async fn section(
-    visit: &RequestContext,
+    context: &RequestContext,
     entry: &Entry,
     has_open_ballot: bool,
 ) -> Result<CasePart, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let (history, changes) = history::read(visit, &entry.id).await?;
+    let (language, words) = (context.language, Words::of(context.language));
+    let (history, changes) = history::read(context, &entry.id).await?;
     let why_not = if is_annulled(entry) {
         words.no_text
     } else if entry.public_part.is_none() && entry.merged_into.is_some() {
@@ -92,16 +92,16 @@ pub(in crate::pages) async fn section(
         words.unreadable
     };
     let mut case = entry.text().map(|part| Case::of_entry(language, &part).anchored()).map_err(|_| why_not);
-    name_links(visit, case.iter_mut().collect()).await?;
-    translations::mark_outdated(visit, case.iter_mut().collect(), Some(&entry.id)).await?;
-    let history = visit.named_listing("history", history);
-    let is_unfolded = visit.query.iter().any(|(name, _)| name.starts_with(&history.name("")));
+    name_links(context, case.iter_mut().collect()).await?;
+    translations::mark_outdated(context, case.iter_mut().collect(), Some(&entry.id)).await?;
+    let history = context.named_listing("history", history);
+    let is_unfolded = context.query.iter().any(|(name, _)| name.starts_with(&history.name("")));
     let published = Box::new(PublishedText { case, history, changes, is_unfolded });
     let page = EntryPage {
         words,
-        ties: Ties::of(visit, entry),
-        about: about(visit, entry),
-        measures: visit.named_listing("measures", measures::table(language, entry)),
+        ties: Ties::of(context, entry),
+        about: about(context, entry),
+        measures: context.named_listing("measures", measures::table(language, entry)),
         published,
     };
     let content = PageContent::new(name(entry), HighestMarking::default(), &page)?
@@ -110,15 +110,15 @@ pub(in crate::pages) async fn section(
     let text = page.published.case.as_ref().ok();
     let was_amended = !page.published.changes.is_empty();
     let part = CasePart::new(content, text);
-    Ok(CasePart { actions: (words.own, actions(visit, entry, was_amended, has_open_ballot)), ..part })
+    Ok(CasePart { actions: (words.own, actions(context, entry, was_amended, has_open_ballot)), ..part })
 }
 
-fn actions(visit: &RequestContext, entry: &Entry, was_amended: bool, has_open_ballot: bool) -> Vec<Cell> {
-    let (words, id) = (Words::of(visit.language), &entry.id);
-    if visit.person.role != Role::Operator || !visit.node().row().voting {
+fn actions(context: &RequestContext, entry: &Entry, was_amended: bool, has_open_ballot: bool) -> Vec<Cell> {
+    let (words, id) = (Words::of(context.language), &entry.id);
+    if context.person.role != Role::Operator || !context.node().row().voting {
         return Vec::new();
     }
-    let (is_listed, has_measure) = (entry.is_listed(), entry.measures_of(visit.person.member).next().is_some());
+    let (is_listed, has_measure) = (entry.is_listed(), entry.measures_of(context.person.member).next().is_some());
     let takes_evidence = !is_annulled(entry) && entry.merged_into.is_none();
     let has_erasable = was_amended || (!is_listed && takes_evidence && entry.public_part.is_some());
     // A merger waits for an open ballot. An amendment can be drafted meanwhile, and an annulment need not wait.
@@ -134,12 +134,12 @@ fn actions(visit: &RequestContext, entry: &Entry, was_amended: bool, has_open_ba
         (is_listed, Cell::link(words.request, format!("/requests/register/{id}"))),
         (takes_evidence, Cell::link(words.dossier, format!("/list/{id}/dossier"))),
     ];
-    let evidence = takes_evidence.then(|| add_evidence(visit.language, &LinkTarget::Entry(id.clone())));
+    let evidence = takes_evidence.then(|| add_evidence(context.language, &LinkTarget::Entry(id.clone())));
     actions.into_iter().filter_map(|(is_offered, link)| is_offered.then_some(link)).chain(evidence).collect()
 }
 
-fn about(visit: &RequestContext, entry: &Entry) -> Vec<Fact> {
-    let (language, words) = (visit.language, Words::of(visit.language));
+fn about(context: &RequestContext, entry: &Entry) -> Vec<Fact> {
+    let (language, words) = (context.language, Words::of(context.language));
     let states = |label: &str, members: &[MemberId]| {
         Fact::several(label, members.iter().map(|member| language.member(member.as_str())))
     };
@@ -147,7 +147,7 @@ fn about(visit: &RequestContext, entry: &Entry) -> Vec<Fact> {
     let review = (entry.is_listed() && entry.review_due_time.is_some())
         .then(|| Cell::deadline(language, language.end(entry.review_due_time), is_overdue));
     // Only operators and approvers may read ballots.
-    let can_read = matches!(visit.person.role, Role::Operator | Role::Approver);
+    let can_read = matches!(context.person.role, Role::Operator | Role::Approver);
     let facts = [
         Some(Fact::new(words.number, entry.id.to_string())),
         entry.end_time.map(|_| Fact::new(words.ended, language.day_of(entry.end_time))),

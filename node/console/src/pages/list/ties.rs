@@ -42,9 +42,10 @@ pub(super) struct Ties {
 }
 
 impl Ties {
-    pub(super) fn of(visit: &RequestContext, entry: &Entry) -> Option<Box<Self>> {
+    pub(super) fn of(context: &RequestContext, entry: &Entry) -> Option<Box<Self>> {
         entry.ties.first()?;
-        let (language, words, typed) = (visit.language, Words::of(visit.language), visit.query_value("on").trim());
+        let (language, words, typed) =
+            (context.language, Words::of(context.language), context.query_value("on").trim());
         let date = (!typed.is_empty()).then(|| language.read_dates(typed)).transpose();
         let on = Field::new(language, "on", words.on, Some(typed), date.err().unwrap_or_default().to_owned());
         let (date, mut branches, mut rows) = (date.unwrap_or_default(), Vec::new(), Vec::new());
@@ -69,10 +70,11 @@ impl Ties {
         let Words { picture: label, others, in_all, .. } = words;
         let picture = Picture { label, centre: &entry.subject, others, in_all, is_mirrored: false, branches }.to_svg();
         let caption = date.map_or_else(|| words.caption.into(), |it| fill(words.caption_on, &[&language.dates(it)]));
-        let listing = visit.named_listing("ties", Table::new(language, &caption, &[words.relation, words.name], rows));
-        let is_unfolded = visit.query.iter().any(|(name, _)| name == "on" || name.starts_with(&listing.name("")));
+        let listing =
+            context.named_listing("ties", Table::new(language, &caption, &[words.relation, words.name], rows));
+        let is_unfolded = context.query.iter().any(|(name, _)| name == "on" || name.starts_with(&listing.name("")));
         let on = on.hint(words.on_hint);
-        Some(Box::new(Self { words, action: visit.path.clone(), on, picture, listing, is_unfolded }))
+        Some(Box::new(Self { words, action: context.path.clone(), on, picture, listing, is_unfolded }))
     }
 }
 

@@ -35,19 +35,19 @@ pub(in crate::pages) fn advice(language: Language, is_annulled: bool) -> (&'stat
 }
 
 /// The link to the form, with the warning as its note. `None` if this person has nothing to end.
-pub(super) fn measures_to_end(visit: &RequestContext, entry: &Entry) -> Option<Cell> {
-    let is_due = visit.person.role == Role::Operator
+pub(super) fn measures_to_end(context: &RequestContext, entry: &Entry) -> Option<Cell> {
+    let is_due = context.person.role == Role::Operator
         && entry.status == EntryStatus::Delisted
-        && entry.measures_of(visit.person.member).next().is_some();
-    let (warning, text) = advice(visit.language, is_annulled(entry));
+        && entry.measures_of(context.person.member).next().is_some();
+    let (warning, text) = advice(context.language, is_annulled(entry));
     is_due.then(|| Cell::link(text, format!("/list/{}/end", entry.id)).note(warning))
 }
 
 /// An annulled entry has no name, so the legal act and the national reference identify the measure.
-fn own_measures(visit: &RequestContext, entry: &Entry) -> String {
-    let measures = entry.measures_of(visit.person.member).map(|measure| {
+fn own_measures(context: &RequestContext, entry: &Entry) -> String {
+    let measures = entry.measures_of(context.person.member).map(|measure| {
         let reference = measure.reference.as_ref().map(|it| format!(", {it}")).unwrap_or_default();
-        format!("{} ({}{reference})", imposes(visit.language, measure), measure.legal_act)
+        format!("{} ({}{reference})", imposes(context.language, measure), measure.legal_act)
     });
     measures.collect::<Vec<_>>().join(" – ")
 }
@@ -59,19 +59,19 @@ struct List {
     entries: Listing,
 }
 
-pub(super) async fn list(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let mut entries = Entry::delisted_with_own_measure(visit.node()).await?;
+pub(super) async fn list(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let mut entries = Entry::delisted_with_own_measure(context.node()).await?;
     entries.sort_by_key(|entry| (!is_annulled(entry), entry.end_time));
     let rows = entries.iter().map(|entry| {
-        let action = measures_to_end(visit, entry).map(|link| Cell::button(link.text, link.to));
+        let action = measures_to_end(context, entry).map(|link| Cell::button(link.text, link.to));
         let link = Cell::link(name(entry), format!("/list/{}", entry.id));
         let cells =
-            [link, status(language, entry), language.time(entry.end_time).into(), own_measures(visit, entry).into()];
+            [link, status(language, entry), language.time(entry.end_time).into(), own_measures(context, entry).into()];
         cells.into_iter().chain(action).collect()
     });
     let mut columns = vec![words.entry, words.status, words.since, words.measures];
-    columns.extend((visit.person.role == Role::Operator).then_some(words.action));
-    let page = List { words, entries: visit.listing(Table::new(language, words.caption, &columns, rows.collect())) };
+    columns.extend((context.person.role == Role::Operator).then_some(words.action));
+    let page = List { words, entries: context.listing(Table::new(language, words.caption, &columns, rows.collect())) };
     PageContent::new(words.title, HighestMarking::default(), &page)
 }

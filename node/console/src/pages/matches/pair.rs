@@ -69,12 +69,12 @@ struct Pair {
 }
 
 /// The undecided pairs: those of the gap in the address, those in the way of its kind of gaps, or else all.
-async fn queue(visit: &RequestContext) -> Result<Vec<Candidate>, Problem> {
-    let filter = found::asked(visit)?;
+async fn queue(context: &RequestContext) -> Result<Vec<Candidate>, Problem> {
+    let filter = found::asked(context)?;
     if filter.ids.is_empty() && filter.kinds.is_empty() {
-        return Ok(UndecidedPairs::get(visit.node()).await?.all().cloned().collect());
+        return Ok(UndecidedPairs::get(context.node()).await?.all().cloned().collect());
     }
-    let (gaps, steps) = found::read(visit, &filter).await?;
+    let (gaps, steps) = found::read(context, &filter).await?;
     let pairs = gaps.iter().flat_map(|(gap, _)| match filter.ids.is_empty() {
         true => steps.in_the_way(gap),
         false => steps.undecided.pairs_of(gap).map(|(pair, ..)| pair).collect(),
@@ -84,63 +84,64 @@ async fn queue(visit: &RequestContext) -> Result<Vec<Candidate>, Problem> {
 }
 
 /// The address of the pair that follows so many others in the same queue.
-fn address_after(visit: &RequestContext, skipped: usize) -> String {
-    let values = [GAP, KIND].map(|name| (name, visit.carried(name))).into_iter().filter(|it| !it.1.is_empty());
+fn address_after(context: &RequestContext, skipped: usize) -> String {
+    let values = [GAP, KIND].map(|name| (name, context.carried(name))).into_iter().filter(|it| !it.1.is_empty());
     address(PAIR_PATH, values.chain([(SKIPPED, skipped.to_string().as_str())]))
 }
 
 /// The two records that the address or the form names.
-fn named(visit: &RequestContext) -> Option<[SourceRecord; 2]> {
-    Some([visit.carried("a").parse().ok()?, visit.carried("b").parse().ok()?])
+fn named(context: &RequestContext) -> Option<[SourceRecord; 2]> {
+    Some([context.carried("a").parse().ok()?, context.carried("b").parse().ok()?])
 }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words, labels) = (visit.language, Words::of(visit.language), Labels::of(visit.language));
-    let queue = Box::pin(queue(visit)).await?;
-    let next = queue.get(visit.query_value(SKIPPED).parse().unwrap_or(0)).map(|pair| [pair.a.clone(), pair.b.clone()]);
-    let Some([a, b]) = named(visit).or(next) else { return finished(visit, queue.len()) };
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words, labels) = (context.language, Words::of(context.language), Labels::of(context.language));
+    let queue = Box::pin(queue(context)).await?;
+    let next =
+        queue.get(context.query_value(SKIPPED).parse().unwrap_or(0)).map(|pair| [pair.a.clone(), pair.b.clone()]);
+    let Some([a, b]) = named(context).or(next) else { return finished(context, queue.len()) };
     let (at, pair) = queue.iter().enumerate().find(|(_, pair)| pair.a == a && pair.b == b).unzip();
-    let subjects = [MatchedSubject::get(visit.node(), &a).await?, MatchedSubject::get(visit.node(), &b).await?];
+    let subjects = [MatchedSubject::get(context.node(), &a).await?, MatchedSubject::get(context.node(), &b).await?];
 
     let mut facts = Vec::from_iter(pair.map(|pair| {
         let evidence = support(language, pair.support).note(language.in_english(&pair.default_reason()));
         Fact::new(labels.evidence, evidence)
     }));
-    facts.extend(earlier(visit, [&a, &b], &subjects).await?);
+    facts.extend(earlier(context, [&a, &b], &subjects).await?);
     let hint = if pair.is_some() { words.reason_hint } else { "" };
     // In a field of one line, the Enter key would choose the first button.
-    let mut items = vec![visit.field("because", words.reason).hint(hint).rows(2).into()];
-    if matches!(&visit.problem, Some(Problem::Call(error)) if error.reason() == Some(Reason::Contradicts)) {
-        items.push(visit.choices("anyway", words.contradiction, vec![Choice::new("yes", words.force)]).many().into());
+    let mut items = vec![context.field("because", words.reason).hint(hint).rows(2).into()];
+    if matches!(&context.problem, Some(Problem::Call(error)) if error.reason() == Some(Reason::Contradicts)) {
+        items.push(context.choices("anyway", words.contradiction, vec![Choice::new("yes", words.force)]).many().into());
     }
     let mut hidden = vec![("a", a.to_string()), ("b", b.to_string())];
-    hidden.extend([GAP, KIND].map(|name| (name, visit.carried(name).to_owned())));
+    hidden.extend([GAP, KIND].map(|name| (name, context.carried(name).to_owned())));
     hidden.extend(at.map(|at| (SKIPPED, at.to_string())));
     hidden.extend(pair.map(|pair| ("evidence", pair.default_reason())));
     let entries = subjects[0].entry().zip(subjects[1].entry()).filter(|(one, other)| one != other);
     let merge = entries.map(|(one, other)| format!("/list/{one}/merge?with={other}"));
 
-    let compared = SideBySide::read(visit, [&a, &b]).await?;
+    let compared = SideBySide::read(context, [&a, &b]).await?;
     let title = fill(words.title, &[&compared.names[0], &compared.names[1]]);
     let place = at.map(|at| fill(words.place, &[&(at + 1).to_string(), &queue.len().to_string()]));
-    let skip = at.map(|at| address_after(visit, at + 1));
-    let page = Pair { words, labels, facts, compared, form: visit.form(), hidden, items, merge, skip };
+    let skip = at.map(|at| address_after(context, at + 1));
+    let page = Pair { words, labels, facts, compared, form: context.form(), hidden, items, merge, skip };
     let page = PageContent::new(title, HighestMarking::default(), &page)?.caption(place.unwrap_or_default());
     Ok(page.breadcrumbs(vec![(Sections::of(language).matches.to_owned(), MATCHES_PATH.to_owned())]))
 }
 
 /// The decisions that were made about the two subjects, and their other records, which a new decision takes along.
 async fn earlier(
-    visit: &RequestContext,
+    context: &RequestContext,
     pair: [&SourceRecord; 2],
     subjects: &[MatchedSubject; 2],
 ) -> Result<Vec<Fact>, Problem> {
-    let (words, labels) = (Words::of(visit.language), Labels::of(visit.language));
-    let name = |record: &SourceRecord| source_record(visit.language, record);
+    let (words, labels) = (Words::of(context.language), Labels::of(context.language));
+    let name = |record: &SourceRecord| source_record(context.language, record);
     let is_ours = |record: &SourceRecord| subjects.iter().flat_map(|it| &it.records).any(|it| it.record == *record);
     let (mut facts, mut related) = (Vec::new(), Vec::new());
-    for it in MatchDecision::all(visit.node()).await?.iter().filter(|it| is_ours(&it.a) && is_ours(&it.b)) {
-        let [what, when] = decided(visit, it);
+    for it in MatchDecision::all(context.node()).await?.iter().filter(|it| is_ours(&it.a) && is_ours(&it.b)) {
+        let [what, when] = decided(context, it);
         if pair.contains(&&it.a) && pair.contains(&&it.b) {
             facts.extend(Fact::several(labels.decision, [what, when]));
         } else {
@@ -156,30 +157,32 @@ async fn earlier(
     Ok(facts.into_iter().chain(Fact::several(words.related, related)).collect())
 }
 
-fn finished(visit: &RequestContext, skipped: usize) -> Result<PageContent, Problem> {
-    let words = Words::of(visit.language);
+fn finished(context: &RequestContext, skipped: usize) -> Result<PageContent, Problem> {
+    let words = Words::of(context.language);
     let again =
-        (skipped > 0).then(|| Cell::link(fill(words.skipped, &[&skipped.to_string()]), address_after(visit, 0)));
-    let page = ListingsPage::new(visit, words.go_on, Vec::new());
+        (skipped > 0).then(|| Cell::link(fill(words.skipped, &[&skipped.to_string()]), address_after(context, 0)));
+    let page = ListingsPage::new(context, words.go_on, Vec::new());
     Ok(PageContent::new(words.finished, HighestMarking::default(), &page)?.cautions(again))
 }
 
-pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let ([a, b], is_same) = named(visit).zip(visit.typed("is_same").parse().ok()).ok_or(Problem::OldForm)?;
-    let reason = visit.typed(if visit.typed("because").is_empty() { "evidence" } else { "because" }).to_owned();
-    let new = NewMatchDecision { a, b, is_same, reason, force: visit.typed("anyway") == "yes" };
-    let made = MatchDecision::decide(visit.node(), &new).await?;
+pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let ([a, b], is_same) = named(context).zip(context.typed("is_same").parse().ok()).ok_or(Problem::OldForm)?;
+    let reason = context.typed(if context.typed("because").is_empty() { "evidence" } else { "because" }).to_owned();
+    let new = NewMatchDecision { a, b, is_same, reason, force: context.typed("anyway") == "yes" };
+    let made = MatchDecision::decide(context.node(), &new).await?;
 
-    let ([a, b], [what, _]) = ([&made.a, &made.b].map(|it| source_record(language, it)), decided(visit, &made));
+    let ([a, b], [what, _]) = ([&made.a, &made.b].map(|it| source_record(language, it)), decided(context, &made));
     let mut sentences = vec![fill(words.recorded, &[&a, &b, &what.text.to_lowercase()])];
     sentences.extend((!made.withdrawn.is_empty()).then(|| fill(words.withdrawn, &[&made.withdrawn.len().to_string()])));
-    let mixed = if is_same { Vec::new() } else { MixedText::list(visit.node(), Some(&made.a)).await? };
+    let mixed = if is_same { Vec::new() } else { MixedText::list(context.node(), Some(&made.a)).await? };
     let ids = Vec::from_iter(mixed.iter().map(|it| it.id.to_string()));
     sentences.extend((!ids.is_empty()).then(|| fill(words.mixed, &[&ids.join(", ")])));
-    let to =
-        visit.typed(SKIPPED).parse().map_or_else(|_| MATCHES_PATH.to_owned(), |skipped| address_after(visit, skipped));
+    let to = context
+        .typed(SKIPPED)
+        .parse()
+        .map_or_else(|_| MATCHES_PATH.to_owned(), |skipped| address_after(context, skipped));
     let done = Done::new(to, sentences.join(" "));
-    let proposals = Titles::get(visit.node(), Vec::from_iter(ids.iter().filter_map(|id| id.parse().ok()))).await?;
+    let proposals = Titles::get(context.node(), Vec::from_iter(ids.iter().filter_map(|id| id.parse().ok()))).await?;
     Ok(Done { marking: HighestMarking::of(proposals.banners()), ..done })
 }

@@ -39,9 +39,9 @@ pub(super) fn support(language: Language, support: CandidateSupport) -> Cell {
 }
 
 /// What was decided and why, and when and by whom.
-pub(super) fn decided(visit: &RequestContext, decision: &MatchDecision) -> [Cell; 2] {
-    let words = Words::of(visit.language);
+pub(super) fn decided(context: &RequestContext, decision: &MatchDecision) -> [Cell; 2] {
+    let words = Words::of(context.language);
     let (text, tone) = if decision.is_same { (words.same, Tone::Calm) } else { (words.different, Tone::Neutral) };
-    let when = Cell::from(visit.language.time(decision.time)).note(visit.colleague(&decision.author.to_string()));
+    let when = Cell::from(context.language.time(decision.time)).note(context.colleague(&decision.author.to_string()));
     [Cell::tag(text, tone).note(&decision.reason), when]
 }

@@ -22,8 +22,8 @@ texts! { struct Words {
 pub(super) struct BlockedAnswers(Vec<BlockedAnswer>);
 
 impl BlockedAnswers {
-    pub(super) async fn to(visit: &RequestContext, party: MemberId) -> Result<Self, Problem> {
-        let mut all = BlockedAnswer::all(visit.node()).await?;
+    pub(super) async fn to(context: &RequestContext, party: MemberId) -> Result<Self, Problem> {
+        let mut all = BlockedAnswer::all(context.node()).await?;
         all.retain(|answer| answer.party == party);
         Ok(Self(all))
     }
@@ -33,11 +33,11 @@ impl BlockedAnswers {
     }
 
     /// `None` if nothing is blocked.
-    pub(super) fn listing(&self, visit: &RequestContext) -> Option<Listing> {
-        let (language, words) = (visit.language, Words::of(visit.language));
+    pub(super) fn listing(&self, context: &RequestContext) -> Option<Listing> {
+        let (language, words) = (context.language, Words::of(context.language));
         let rows = self.0.iter().map(|answer| vec![record(language, answer.record), Cell::marking(&answer.banner)]);
         let table = Table::new(language, words.caption, &[words.message, words.marking], rows.collect());
-        (!self.0.is_empty()).then(|| visit.named_listing("blocked", table))
+        (!self.0.is_empty()).then(|| context.named_listing("blocked", table))
     }
 
     /// What to choose in the form. Empty if nothing is blocked.

@@ -12,19 +12,19 @@ texts! { struct Words {
     title: "Choose what {} may see", "Définir la politique de partage pour {}";
 } }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    ensure_officer(visit)?;
-    let language = visit.language;
-    let current = PartnerPolicy::of(visit).await?;
-    let blocked = BlockedAnswers::to(visit, current.party).await?;
-    let mut page = form::offer(visit, current.kind.chosen());
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    ensure_officer(context)?;
+    let language = context.language;
+    let current = PartnerPolicy::of(context).await?;
+    let blocked = BlockedAnswers::to(context, current.party).await?;
+    let mut page = form::offer(context, current.kind.chosen());
     page.hand_written = current.hand_written();
     page.advice = blocked.advice(language);
     let title = fill(Words::of(language).title, &[&language.the(current.party.as_str())]);
     Ok(PageContent::new(title, blocked.marking(), &page)?.breadcrumbs(current.breadcrumbs(language)))
 }
 
-pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    let current = PartnerPolicy::of(visit).await?;
-    Ok(Done::go_on(form::address_of(&format!("{}/preview", current.address()), &form::chosen(visit)?)))
+pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    let current = PartnerPolicy::of(context).await?;
+    Ok(Done::go_on(form::address_of(&format!("{}/preview", current.address()), &form::chosen(context)?)))
 }

@@ -37,26 +37,26 @@ pub(in crate::pages) struct Unconfirmed {
 }
 
 impl Unconfirmed {
-    pub(in crate::pages) fn of(visit: &RequestContext, status: &NodeStatus) -> Self {
+    pub(in crate::pages) fn of(context: &RequestContext, status: &NodeStatus) -> Self {
         let mut all = Self::default();
         for warning in &status.warnings {
             if let Some(Warning::PoliciesUnconfirmed { people, partners, .. }) = &warning.message.code {
                 all.people |= people;
                 all.partners.extend(partners);
-                all.sentences.push(node_warning::sentence(visit.language, warning));
+                all.sentences.push(node_warning::sentence(context.language, warning));
             }
         }
         all
     }
 
-    pub(super) async fn get(visit: &RequestContext) -> Result<Self, Problem> {
-        Ok(Self::of(visit, &NodeStatus::get(visit.node()).await?))
+    pub(super) async fn get(context: &RequestContext) -> Result<Self, Problem> {
+        Ok(Self::of(context, &NodeStatus::get(context.node()).await?))
     }
 
     /// The link to this page, for a policy officer who has something to confirm.
-    pub(in crate::pages) fn link(&self, visit: &RequestContext) -> Option<Cell> {
-        let may_confirm = !self.sentences.is_empty() && ensure_officer(visit).is_ok();
-        may_confirm.then(|| Cell::link(Words::of(visit.language).title, PATH))
+    pub(in crate::pages) fn link(&self, context: &RequestContext) -> Option<Cell> {
+        let may_confirm = !self.sentences.is_empty() && ensure_officer(context).is_ok();
+        may_confirm.then(|| Cell::link(Words::of(context.language).title, PATH))
     }
 }
 
@@ -69,19 +69,20 @@ struct Confirmation {
     ask: CompleteForm,
 }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    ensure_officer(visit)?;
-    let language = visit.language;
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    ensure_officer(context)?;
+    let language = context.language;
     let words = Words::of(language);
-    let Unconfirmed { people, partners, sentences } = Unconfirmed::get(visit).await?;
+    let Unconfirmed { people, partners, sentences } = Unconfirmed::get(context).await?;
     let staff = people.then(|| Cell::link(words.staff, "/staff"));
     let policy = |party: &MemberId| Cell::link(language.member(party.as_str()), format!("/partners/{party}"));
     let to_check = staff.into_iter().chain(partners.iter().map(policy)).collect();
-    let ask = CompleteForm::new(visit.form(), Vec::new(), Confirm::new(language, words.sentence, words.send).warning());
+    let ask =
+        CompleteForm::new(context.form(), Vec::new(), Confirm::new(language, words.sentence, words.send).warning());
     PageContent::new(words.title, HighestMarking::default(), &Confirmation { words, sentences, to_check, ask })
 }
 
-pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    Policy::confirm_restored(visit.node()).await?;
-    Ok(Done::new("/", Words::of(visit.language).confirmed))
+pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    Policy::confirm_restored(context.node()).await?;
+    Ok(Done::new("/", Words::of(context.language).confirmed))
 }

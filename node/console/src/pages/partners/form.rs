@@ -54,9 +54,9 @@ pub(super) struct AccessForm {
 }
 
 /// Begins with the choices in force or, after coming back from the preview, with the same choices.
-pub(super) fn offer(visit: &RequestContext, in_force: Option<&Access>) -> AccessForm {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let returned = visit.query.raw("up_to").and_then(|_| read(language, &visit.query).ok());
+pub(super) fn offer(context: &RequestContext, in_force: Option<&Access>) -> AccessForm {
+    let (language, words) = (context.language, Words::of(context.language));
+    let returned = context.query.raw("up_to").and_then(|_| read(language, &context.query).ok());
     let chosen = returned.or_else(|| in_force.cloned()).unwrap_or_else(Access::nothing);
     let mark = |choice: Choice, is_chosen: bool| if is_chosen { choice.chosen() } else { choice };
     let records = Records::ALL.map(|records| {
@@ -77,13 +77,13 @@ pub(super) fn offer(visit: &RequestContext, in_force: Option<&Access>) -> Access
         words,
         hand_written: None,
         advice: String::new(),
-        form: visit.form(),
+        form: context.form(),
         questions: vec![
-            visit.choices("records", words.records, records.into()).hint(words.records_hint).many(),
-            visit.choices("up_to", words.up_to, tiers.into()),
-            visit.choices("sources", words.sources, sources.into()),
+            context.choices("records", words.records, records.into()).hint(words.records_hint).many(),
+            context.choices("up_to", words.up_to, tiers.into()),
+            context.choices("sources", words.sources, sources.into()),
         ],
-        until: visit
+        until: context
             .field("until", words.until)
             .hint(words.until_hint)
             .value(chosen.until.map(|until| written(language, until)).unwrap_or_default()),
@@ -100,8 +100,8 @@ fn written(language: Language, until: Timestamp) -> String {
 }
 
 /// The choices in the form that was sent, or else in the address.
-pub(super) fn chosen(visit: &RequestContext) -> Result<Access, Problem> {
-    read(visit.language, if visit.typed.is_empty() { &visit.query } else { &visit.typed })
+pub(super) fn chosen(context: &RequestContext) -> Result<Access, Problem> {
+    read(context.language, if context.typed.is_empty() { &context.query } else { &context.typed })
 }
 
 fn read(language: Language, fields: &Fields) -> Result<Access, Problem> {

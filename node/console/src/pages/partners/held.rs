@@ -61,11 +61,11 @@ pub(super) struct HeldRecordsTable {
 }
 
 impl HeldRecordsTable {
-    pub(super) async fn by(visit: &RequestContext, party: MemberId) -> Result<Self, Problem> {
-        let language = visit.language;
+    pub(super) async fn by(context: &RequestContext, party: MemberId) -> Result<Self, Problem> {
+        let language = context.language;
         let words = Words::of(language);
-        let HeldRecords { records, may_be_incomplete, .. } = HeldRecords::get(visit.node(), party).await?;
-        let titles = Titles::get(visit.node(), records.iter().map(|held| held.id)).await?;
+        let HeldRecords { records, may_be_incomplete, .. } = HeldRecords::get(context.node(), party).await?;
+        let titles = Titles::get(context.node(), records.iter().map(|held| held.id)).await?;
         let rows = records.iter().map(|held| {
             // Today's title must not stand beside the marking of an earlier version, which may be lower.
             let name = match titles.of(held.id).filter(|today| today.banner == held.banner) {
@@ -87,7 +87,7 @@ impl HeldRecordsTable {
         let columns = [words.record, words.marking, words.holds, words.since, words.status];
         let table = Table::new(language, words.caption, &columns, rows.collect());
         Ok(Self {
-            listing: (!records.is_empty()).then(|| visit.named_listing("held", table)),
+            listing: (!records.is_empty()).then(|| context.named_listing("held", table)),
             note: if records.is_empty() { words.nothing } else { words.clearance },
             warning: if may_be_incomplete { words.incomplete } else { "" },
             marking: HighestMarking::of(records.iter().map(|held| held.banner.as_str()).chain(titles.banners())),
@@ -106,22 +106,22 @@ fn status(language: Language, state: HolderState) -> (&'static str, Tone) {
     }
 }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let words = Words::of(visit.language);
-    let party: MemberId = visit.parsed_id("party")?;
-    let HeldRecordsTable { listing, note, warning, marking } = HeldRecordsTable::by(visit, party).await?;
-    let chosen = Some((RECORD, visit.query_value(RECORD))).filter(|(_, id)| !id.is_empty());
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let words = Words::of(context.language);
+    let party: MemberId = context.parsed_id("party")?;
+    let HeldRecordsTable { listing, note, warning, marking } = HeldRecordsTable::by(context, party).await?;
+    let chosen = Some((RECORD, context.query_value(RECORD))).filter(|(_, id)| !id.is_empty());
     let take_back = Cell::link(words.take_back, address(&format!("/partners/{party}/take-back"), chosen));
     let page = RecordPage {
         lead: words.lead.to_owned(),
         warning: warning.to_owned(),
         listings: Vec::from_iter(listing),
         note: note.to_owned(),
-        links: Vec::from_iter((visit.person.role == Role::Operator).then_some(take_back)),
+        links: Vec::from_iter((context.person.role == Role::Operator).then_some(take_back)),
         ..RecordPage::default()
     };
-    let content = PageContent::new(fill(words.title, &[&visit.language.the(party.as_str())]), marking, &page)?;
-    Box::pin(content.with_undecided(visit, format!("member/{party}"))).await
+    let content = PageContent::new(fill(words.title, &[&context.language.the(party.as_str())]), marking, &page)?;
+    Box::pin(content.with_undecided(context, format!("member/{party}"))).await
 }
 
 /// The address of the page with all that a partner holds, for a visitor who comes from a record.

@@ -70,12 +70,12 @@ pub(super) struct PartnerPolicy {
 
 impl PartnerPolicy {
     /// For the partner in the address.
-    pub(super) async fn of(visit: &RequestContext) -> Result<Self, Problem> {
-        let party: MemberId = visit.parsed_id("party")?;
+    pub(super) async fn of(context: &RequestContext) -> Result<Self, Problem> {
+        let party: MemberId = context.parsed_id("party")?;
         // If it does not exist, asking for it would add a refusal to the access log.
-        let exists = Policy::in_force(visit.node()).await?.iter().any(|policy| policy.party == party);
-        let policy = if exists { Some(Policy::get(visit.node(), party, 0).await?) } else { None };
-        if policy.is_none() && !roster::others(visit).await?.contains(&party) {
+        let exists = Policy::in_force(context.node()).await?.iter().any(|policy| policy.party == party);
+        let policy = if exists { Some(Policy::get(context.node(), party, 0).await?) } else { None };
+        if policy.is_none() && !roster::others(context).await?.contains(&party) {
             return Err(Problem::Missing);
         }
         Ok(Self { kind: InForce::of(policy.as_ref()), party, policy })
@@ -106,6 +106,6 @@ pub(super) fn partners_breadcrumb(language: Language) -> (String, String) {
 }
 
 /// Refuses other roles a form that the node would refuse only when it is sent.
-pub(super) fn ensure_officer(visit: &RequestContext) -> Result<(), Problem> {
-    if visit.person.role == Role::Policy { Ok(()) } else { Err(Problem::OtherRole) }
+pub(super) fn ensure_officer(context: &RequestContext) -> Result<(), Problem> {
+    if context.person.role == Role::Policy { Ok(()) } else { Err(Problem::OtherRole) }
 }

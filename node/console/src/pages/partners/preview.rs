@@ -63,28 +63,28 @@ pub(super) struct Preview {
 }
 
 /// The form that requests approval of the choices in the address.
-pub(super) fn request_form(visit: &RequestContext, chosen: &Access, version: String) -> CompleteForm {
-    let words = Words::of(visit.language);
-    let ask = CompleteForm::new(visit.form(), Vec::new(), Confirm::new(visit.language, words.sentence, words.send));
+pub(super) fn request_form(context: &RequestContext, chosen: &Access, version: String) -> CompleteForm {
+    let words = Words::of(context.language);
+    let ask = CompleteForm::new(context.form(), Vec::new(), Confirm::new(context.language, words.sentence, words.send));
     form::fields(chosen).into_iter().chain([(VERSION, version)]).fold(ask, |ask, (name, value)| ask.hidden(name, value))
 }
 
 /// Fails unless the form was made for this version.
-pub(super) fn ensure_unchanged(visit: &RequestContext, version: &str) -> Result<(), Problem> {
-    if visit.typed(VERSION) == version {
+pub(super) fn ensure_unchanged(context: &RequestContext, version: &str) -> Result<(), Problem> {
+    if context.typed(VERSION) == version {
         Ok(())
     } else {
-        Err(Problem::field(VERSION, Words::of(visit.language).changed))
+        Err(Problem::field(VERSION, Words::of(context.language).changed))
     }
 }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    ensure_officer(visit)?;
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let current = PartnerPolicy::of(visit).await?;
-    let (party, then) = (current.party, form::chosen(visit)?);
-    let simulated = Simulation::get(visit.node(), party, then.to_policy(Some(party))).await?;
-    let blocked = BlockedAnswers::to(visit, party).await?;
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    ensure_officer(context)?;
+    let (language, words) = (context.language, Words::of(context.language));
+    let current = PartnerPolicy::of(context).await?;
+    let (party, then) = (current.party, form::chosen(context)?);
+    let simulated = Simulation::get(context.node(), party, then.to_policy(Some(party))).await?;
+    let blocked = BlockedAnswers::to(context, party).await?;
     let marking =
         HighestMarking::of(simulated.changes.iter().map(|change| change.banner.as_str())).and(&blocked.marking());
     let hand_written = current.hand_written();
@@ -107,7 +107,8 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
             ]
         });
         let columns = [words.record, words.marking, words.sees_now, words.sees_then];
-        (!changes.is_empty()).then(|| visit.named_listing(key, Table::new(language, caption, &columns, rows.collect())))
+        (!changes.is_empty())
+            .then(|| context.named_listing(key, Table::new(language, caption, &columns, rows.collect())))
     };
     let page = Preview {
         words,
@@ -115,7 +116,7 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
             Fact::new(words.now, current.kind.in_words(language, Some(party))),
             Fact::new(words.then, then.in_words(language, Some(party))),
         ],
-        both_id: visit.field(VERSION, words.now).id,
+        both_id: context.field(VERSION, words.now).id,
         warnings,
         hand_written,
         changes: [("lost", words.lost, lost), ("gained", words.gained, gained)]
@@ -124,17 +125,18 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
             .collect(),
         more: if simulated.unnamed > 0 { fill(words.more, &[&simulated.unnamed.to_string()]) } else { String::new() },
         back: Cell::link(words.back, form::address_of(&format!("{}/change", current.address()), &then)),
-        ask: (current.kind.chosen() != Some(&then)).then(|| request_form(visit, &then, current.version().to_string())),
+        ask: (current.kind.chosen() != Some(&then))
+            .then(|| request_form(context, &then, current.version().to_string())),
     };
     let title = fill(words.title, &[&language.the(party.as_str())]);
     Ok(PageContent::new(title, marking, &page)?.breadcrumbs(current.breadcrumbs(language)))
 }
 
-pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    let current = PartnerPolicy::of(visit).await?;
-    let text = form::chosen(visit)?.to_policy(Some(current.party));
-    ensure_unchanged(visit, &current.version().to_string())?;
-    let approval = Policy::apply(visit.node(), current.party, text, Some(current.version())).await?;
+pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    let current = PartnerPolicy::of(context).await?;
+    let text = form::chosen(context)?.to_policy(Some(current.party));
+    ensure_unchanged(context, &current.version().to_string())?;
+    let approval = Policy::apply(context.node(), current.party, text, Some(current.version())).await?;
     // There is no signed command for a policy.
-    signatures::deferred(visit, current.address(), approval, |_| false).await
+    signatures::deferred(context, current.address(), approval, |_| false).await
 }

@@ -46,25 +46,25 @@ struct PartnerPage {
     held: Option<HeldRecordsTable>,
 }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let current = PartnerPolicy::of(visit).await?;
-    let (party, is_officer) = (current.party, visit.person.role == Role::Policy);
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let current = PartnerPolicy::of(context).await?;
+    let (party, is_officer) = (current.party, context.person.role == Role::Policy);
     let is_by_hand = current.kind.chosen().is_none();
-    let blocked = BlockedAnswers::to(visit, party).await?;
+    let blocked = BlockedAnswers::to(context, party).await?;
     let mut held = None;
-    let unconfirmed = Unconfirmed::get(visit).await?;
+    let unconfirmed = Unconfirmed::get(context).await?;
     // An auditor learns of records only from the access log, and nobody does while the clearances are unconfirmed.
-    if visit.person.role != Role::Auditor && !unconfirmed.people {
-        held = Some(HeldRecordsTable::by(visit, party).await?);
+    if context.person.role != Role::Auditor && !unconfirmed.people {
+        held = Some(HeldRecordsTable::by(context, party).await?);
     }
     let marking = held.iter().fold(blocked.marking(), |marking, held| marking.and(&held.marking));
-    let is_inactive = !roster::others(visit).await?.contains(&party);
+    let is_inactive = !roster::others(context).await?.contains(&party);
     let about = current.policy.as_ref().map(|policy| {
         vec![
             Fact::new(words.since, language.time(policy.apply_time)),
-            Fact::new(words.author, visit.colleague(&policy.author.to_string())),
-            Fact::new(words.approver, visit.colleague(&policy.approver.to_string())),
+            Fact::new(words.author, context.colleague(&policy.author.to_string())),
+            Fact::new(words.approver, context.colleague(&policy.approver.to_string())),
         ]
     });
     let change = if is_by_hand { words.replace } else { words.change };
@@ -73,7 +73,7 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
         sentence: current.kind.in_words(language, Some(party)),
         is_by_hand,
         change: is_officer.then(|| (change, format!("/partners/{party}/change"))),
-        blocked: blocked.listing(visit),
+        blocked: blocked.listing(context),
         about: about.unwrap_or_default(),
         text: current.policy.map(|policy| policy.text).unwrap_or_default(),
         held,
@@ -82,6 +82,6 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
         .cautions(is_inactive.then_some(words.inactive))
         .cautions(unconfirmed.partners.contains(&party).then_some(words.unconfirmed))
         .status(current.kind.tag(language))
-        .with_undecided(visit, &format!("policy/{party}"))
+        .with_undecided(context, &format!("policy/{party}"))
         .await
 }

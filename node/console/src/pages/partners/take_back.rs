@@ -45,35 +45,35 @@ texts! { struct Words {
 const SCOPE: &str = "all";
 const RECORDS: &str = "records";
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    if visit.person.role != Role::Operator {
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    if context.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
-    let language = visit.language;
+    let language = context.language;
     let words = Words::of(language);
-    let party: MemberId = visit.parsed_id("party")?;
-    let held = HeldRecords::get(visit.node(), party).await?.records;
+    let party: MemberId = context.parsed_id("party")?;
+    let held = HeldRecords::get(context.node(), party).await?.records;
     let readable = BTreeSet::from_iter(held.iter().filter(|it| it.holder.can_read()).map(|it| it.id));
     // The partner need not hold it yet.
-    let asked: Option<RecordId> = visit.query_value(RECORD).parse().ok();
+    let asked: Option<RecordId> = context.query_value(RECORD).parse().ok();
     let others = readable.iter().copied().filter(|id| Some(*id) != asked);
     let offered = Vec::from_iter(asked.into_iter().chain(others).take(TakeBack::CHOSEN_MAX));
-    let titles = Titles::get(visit.node(), offered.iter().copied()).await?;
+    let titles = Titles::get(context.node(), offered.iter().copied()).await?;
     let choices = offered.iter().map(|id| {
         let choice = Choice::new(id.to_string(), name_of(language, &titles, *id)).note(id.to_string());
         if Some(*id) == asked { choice.chosen() } else { choice }
     });
-    let mut records = visit.choices(RECORDS, words.records, choices.collect()).many();
+    let mut records = context.choices(RECORDS, words.records, choices.collect()).many();
     if readable.len() > offered.len() {
         records = records.hint(fill(words.first, &[&offered.len().to_string()]));
     }
     let some = Choice::new("no", words.chosen);
     let scopes =
         vec![Choice::new("yes", words.all).note(words.all_note), if asked.is_some() { some.chosen() } else { some }];
-    let mut items = vec![visit.choices(SCOPE, words.which, scopes).into()];
+    let mut items = vec![context.choices(SCOPE, words.which, scopes).into()];
     items.extend((!offered.is_empty()).then(|| records.into()));
     let confirm = Confirm::new(language, words.sentence, record_page::Words::of(language).request_approval);
-    let form = Some(CompleteForm::new(visit.form(), items, confirm));
+    let form = Some(CompleteForm::new(context.form(), items, confirm));
     let page = RecordPage { lead: words.lead.to_owned(), form, ..RecordPage::default() };
     let partner = language.away_from([party.as_str()]);
     let above = fill(held::Words::of(language).title, &[&language.the(party.as_str())]);
@@ -81,18 +81,18 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
     Ok(content.breadcrumbs(vec![(above, format!("/partners/{party}/records"))]))
 }
 
-pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    let words = Words::of(visit.language);
-    let party: MemberId = visit.parsed_id("party")?;
-    let records: Result<Vec<RecordId>, _> = visit.typed.all(RECORDS).map(str::parse).collect();
+pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    let words = Words::of(context.language);
+    let party: MemberId = context.parsed_id("party")?;
+    let records: Result<Vec<RecordId>, _> = context.typed.all(RECORDS).map(str::parse).collect();
     let records = records.map_err(|_| Problem::Missing)?;
-    let approval = match (visit.typed(SCOPE), records.is_empty()) {
-        ("yes", true) => HeldRecords::take_back_all(visit.node(), party).await?,
+    let approval = match (context.typed(SCOPE), records.is_empty()) {
+        ("yes", true) => HeldRecords::take_back_all(context.node(), party).await?,
         ("yes", false) => return Err(Problem::field(SCOPE, words.both)),
         ("no", true) => return Err(Problem::field(SCOPE, words.none)),
         (_, true) => return Err(Problem::field(SCOPE, words.choose)),
-        (_, false) => HeldRecords::take_back(visit.node(), party, &records).await?,
+        (_, false) => HeldRecords::take_back(context.node(), party, &records).await?,
     };
     // There is no signed command for this.
-    Box::pin(signatures::deferred(visit, format!("/partners/{party}/records"), approval, |_| false)).await
+    Box::pin(signatures::deferred(context, format!("/partners/{party}/records"), approval, |_| false)).await
 }

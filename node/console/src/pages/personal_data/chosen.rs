@@ -53,10 +53,10 @@ texts! { struct Words {
     save: "Save the copy", "Enregistrer la copie";
 } }
 
-pub(super) async fn show_erasure(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let language = visit.language;
+pub(super) async fn show_erasure(context: &RequestContext) -> Result<PageContent, Problem> {
+    let language = context.language;
     let words = Words::of(language);
-    let ids = ticked(visit)?;
+    let ids = ticked(context)?;
     let preview = match ids[..] {
         [] => return elsewhere(words, words.erasure, words.none, search_link(words)),
         [id] => {
@@ -67,9 +67,9 @@ pub(super) async fn show_erasure(visit: &RequestContext) -> Result<PageContent, 
                 Cell::link(id.to_string(), format!("/records/{id}/erase")),
             );
         }
-        _ => ErasuresPreview::get(visit.node(), &ids).await?,
+        _ => ErasuresPreview::get(context.node(), &ids).await?,
     };
-    let titles = Titles::get(visit.node(), ids.iter().copied()).await?;
+    let titles = Titles::get(context.node(), ids.iter().copied()).await?;
     let common = erasure_residue::Words::of(language);
     let fates = preview.records.iter().map(|planned| {
         let id = planned.record;
@@ -83,9 +83,9 @@ pub(super) async fn show_erasure(visit: &RequestContext) -> Result<PageContent, 
     }));
     let mut page = RecordPage { lead: words.lead.to_owned(), ..RecordPage::default() };
     if obstacles.is_empty() {
-        let reason = visit.field("reason", common.reason).hint(words.reason_hint).rows(3).into();
+        let reason = context.field("reason", common.reason).hint(words.reason_hint).rows(3).into();
         let confirm = Confirm::new(language, words.sentence, record_page::Words::of(language).request_approval);
-        page.form = Some(form(visit, &ids, reason, confirm.warning()));
+        page.form = Some(form(context, &ids, reason, confirm.warning()));
     } else {
         words.not_yet.clone_into(&mut page.warning);
     }
@@ -98,51 +98,51 @@ pub(super) async fn show_erasure(visit: &RequestContext) -> Result<PageContent, 
     PageContent::new(words.erasure, HighestMarking::of([preview.banner.as_str()]), &page)
 }
 
-pub(super) async fn send_erasure(visit: &RequestContext) -> Result<Done, Problem> {
-    let reason = visit.typed("reason");
+pub(super) async fn send_erasure(context: &RequestContext) -> Result<Done, Problem> {
+    let reason = context.typed("reason");
     if reason.is_empty() {
-        return Err(Problem::field("reason", Words::of(visit.language).no_reason));
+        return Err(Problem::field("reason", Words::of(context.language).no_reason));
     }
-    let approval = ErasuresPreview::request(visit.node(), &ticked(visit)?, reason.to_owned()).await?;
-    Box::pin(signatures::deferred(visit, format!("/approvals/{}", approval.id), approval, |_| false)).await
+    let approval = ErasuresPreview::request(context.node(), &ticked(context)?, reason.to_owned()).await?;
+    Box::pin(signatures::deferred(context, format!("/approvals/{}", approval.id), approval, |_| false)).await
 }
 
-pub(super) fn show_copy(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let words = Words::of(visit.language);
-    let ids = ticked(visit)?;
+pub(super) fn show_copy(context: &RequestContext) -> Result<PageContent, Problem> {
+    let words = Words::of(context.language);
+    let ids = ticked(context)?;
     if ids.is_empty() {
         return elsewhere(words, words.copy, words.none, search_link(words));
     }
-    let sources = visit.choices("include", words.include, vec![Choice::new("sources", words.sources)]).many().into();
-    let form = Some(form(visit, &ids, sources, Confirm::new(visit.language, words.copy_sentence, words.save)));
+    let sources = context.choices("include", words.include, vec![Choice::new("sources", words.sources)]).many().into();
+    let form = Some(form(context, &ids, sources, Confirm::new(context.language, words.copy_sentence, words.save)));
     let page = RecordPage { lead: fill(words.copy_lead, &[&ids.len().to_string()]), form, ..RecordPage::default() };
     PageContent::new(words.copy, HighestMarking::default(), &page)
 }
 
-pub(super) async fn send_copy(visit: &RequestContext) -> Result<Done, Problem> {
-    let mut copy = ApplicantCopy::get(visit.node(), &ticked(visit)?, visit.typed("include") == "sources").await?;
-    copy.of_partners += visit.typed(OF_PARTNERS).parse::<u16>().map_or(0, usize::from);
-    let bytes = applicant_copy(visit.language, &copy)?.into_bytes();
+pub(super) async fn send_copy(context: &RequestContext) -> Result<Done, Problem> {
+    let mut copy = ApplicantCopy::get(context.node(), &ticked(context)?, context.typed("include") == "sources").await?;
+    copy.of_partners += context.typed(OF_PARTNERS).parse::<u16>().map_or(0, usize::from);
+    let bytes = applicant_copy(context.language, &copy)?.into_bytes();
     let file = File { name: "personal-data.html".to_owned(), media_type: "text/html; charset=utf-8", bytes };
     Ok(Done::show(PageContent::file(file)))
 }
 
 /// The ticked records. Their ids come first in the address, which so contains no person's name, and then in the form.
-fn ticked(visit: &RequestContext) -> Result<Vec<RecordId>, Problem> {
-    if visit.person.role != Role::Operator {
+fn ticked(context: &RequestContext) -> Result<Vec<RecordId>, Problem> {
+    if context.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
-    let named = visit.query.all(IDS).chain(visit.typed(IDS).split(','));
+    let named = context.query.all(IDS).chain(context.typed(IDS).split(','));
     let mut ids = Vec::from_iter(named.filter_map(|id| id.parse().ok()));
     ids.sort_unstable();
     ids.dedup();
     Ok(ids)
 }
 
-fn form(visit: &RequestContext, ids: &[RecordId], item: Item, confirm: Confirm) -> CompleteForm {
+fn form(context: &RequestContext, ids: &[RecordId], item: Item, confirm: Confirm) -> CompleteForm {
     let ids = Vec::from_iter(ids.iter().map(ToString::to_string)).join(",");
-    let form = CompleteForm::new(visit.form(), vec![item], confirm);
-    form.hidden(IDS, ids).hidden(OF_PARTNERS, visit.carried(OF_PARTNERS))
+    let form = CompleteForm::new(context.form(), vec![item], confirm);
+    form.hidden(IDS, ids).hidden(OF_PARTNERS, context.carried(OF_PARTNERS))
 }
 
 fn search_link(words: &Words) -> Cell {

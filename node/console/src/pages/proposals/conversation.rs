@@ -103,40 +103,40 @@ struct Page {
 }
 
 /// The conversation on a proposal that the reader does not have, for example because its originator has edited it.
-pub(in crate::pages) async fn without_proposal(visit: &RequestContext, id: RecordId) -> Result<PageContent, Problem> {
-    let conversation = conversation(visit, id, None).await?;
+pub(in crate::pages) async fn without_proposal(context: &RequestContext, id: RecordId) -> Result<PageContent, Problem> {
+    let conversation = conversation(context, id, None).await?;
     let marking = HighestMarking::of(conversation.banners.iter().map(String::as_str));
     PageContent::new(conversation.words.title, marking, &Page { conversation })
 }
 
 pub(super) async fn conversation(
-    visit: &RequestContext,
+    context: &RequestContext,
     id: RecordId,
     proposal: Option<&Record>,
 ) -> Result<Conversation, Problem> {
     let filter = RecordFilter { about: Some(LinkTarget::Record(id)), ..RecordFilter::of_kind(RecordKind::Opinion) };
-    let (words, is_all) = (Words::of(visit.language), visit.query_value("messages") == "all");
+    let (words, is_all) = (Words::of(context.language), context.query_value("messages") == "all");
     let limit = if is_all { MESSAGES_MAX } else { NEWEST_MAX };
-    let (mut found, has_more) = Record::list(visit.node(), &filter, limit).await?;
+    let (mut found, has_more) = Record::list(context.node(), &filter, limit).await?;
     let earlier = (has_more && !is_all && found.len() == limit)
         .then(|| Cell::link(words.earlier, format!("/proposals/{id}?messages=all#questions")));
     found.retain(|record| !record.is_withdrawn_or_recalled());
     // In the order in which they were written.
     found.sort_by_key(Record::write_time);
     let mut askers: Vec<MemberId> = found.iter().map(|record| record.originator).collect();
-    askers.retain(|asker| *asker != visit.person.member);
+    askers.retain(|asker| *asker != context.person.member);
     askers.sort_unstable();
     askers.dedup();
     let banners = found.iter().map(|record| record.banner.clone()).collect();
     let mut messages = Vec::new();
     for part in found.chunks(NEWEST_MAX) {
-        messages.extend(try_join_all(part.iter().map(|record| message(visit, record.id, id.originator()))).await?);
+        messages.extend(try_join_all(part.iter().map(|record| message(context, record.id, id.originator()))).await?);
     }
-    let form = proposal.and_then(|proposal| offer(visit, proposal, &askers));
-    let own = proposal.filter(|proposal| form.is_some() && proposal.originator == visit.person.member);
-    let mut share_again = own.and_then(|own| share_again(visit, own, &askers));
+    let form = proposal.and_then(|proposal| offer(context, proposal, &askers));
+    let own = proposal.filter(|proposal| form.is_some() && proposal.originator == context.person.member);
+    let mut share_again = own.and_then(|own| share_again(context, own, &askers));
     if let Some(own) = own.filter(|_| share_again.is_some())
-        && let ProposalStatus::Annulled { .. } = ProposalStatus::of(visit.node(), own).await?
+        && let ProposalStatus::Annulled { .. } = ProposalStatus::of(context.node(), own).await?
     {
         share_again = None;
     }
@@ -144,8 +144,8 @@ pub(super) async fn conversation(
 }
 
 /// Names those of these parties with which the proposal is not shared, and links to the form for sharing it with them.
-fn share_again(visit: &RequestContext, proposal: &Record, parties: &[MemberId]) -> Option<(String, Cell)> {
-    let (language, words) = (visit.language, Words::of(visit.language));
+fn share_again(context: &RequestContext, proposal: &Record, parties: &[MemberId]) -> Option<(String, Cell)> {
+    let (language, words) = (context.language, Words::of(context.language));
     let lacking = parties.iter().filter(|party| proposal.all_shares.iter().all(|share| share.party != **party));
     let codes = Vec::from_iter(lacking.filter(|party| is_named(proposal, party)).map(MemberId::as_str));
     let to = address(&format!("/proposals/{}/share", proposal.id), codes.iter().map(|code| ("parties", *code)));
@@ -158,9 +158,9 @@ fn is_named(proposal: &Record, party: &MemberId) -> bool {
 }
 
 /// An opinion with its text.
-async fn message(visit: &RequestContext, id: RecordId, proposer: MemberId) -> Result<Message, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let record = Record::get(visit.node(), id).await?;
+async fn message(context: &RequestContext, id: RecordId, proposer: MemberId) -> Result<Message, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let record = Record::get(context.node(), id).await?;
     let body = record.body();
     let stance = match &body {
         Some(ReadBody::DelistingRequest(_)) => words.requests_delisting,
@@ -181,8 +181,8 @@ async fn message(visit: &RequestContext, id: RecordId, proposer: MemberId) -> Re
         Some(ReadBody::DelistingRefusal(refusal)) => record.originator != refusal.request.originator(),
         Some(_) | None => true,
     };
-    let is_outgoing = is_for_partner && record.originator == visit.person.member;
-    let status = if is_outgoing { Box::pin(delivery::status(visit, &record)).await? } else { Vec::new() };
+    let is_outgoing = is_for_partner && record.originator == context.person.member;
+    let status = if is_outgoing { Box::pin(delivery::status(context, &record)).await? } else { Vec::new() };
     Ok(Message {
         who: language.member(record.originator.as_str()).to_owned(),
         stance: stance.to_owned(),
@@ -193,21 +193,21 @@ async fn message(visit: &RequestContext, id: RecordId, proposer: MemberId) -> Re
 }
 
 /// The form for this person: an answer to those who asked, or a message to the originator.
-fn offer(visit: &RequestContext, proposal: &Record, askers: &[MemberId]) -> Option<AnswerForm> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let is_own = proposal.originator == visit.person.member;
+fn offer(context: &RequestContext, proposal: &Record, askers: &[MemberId]) -> Option<AnswerForm> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let is_own = proposal.originator == context.person.member;
     // A partner that only knows that the proposal exists cannot comment on it.
     let can_write = if is_own { !askers.is_empty() } else { proposal.read_body().is_some() };
-    if visit.person.role != Role::Operator || !can_write || proposal.is_withdrawn_or_recalled() {
+    if context.person.role != Role::Operator || !can_write || proposal.is_withdrawn_or_recalled() {
         return None;
     }
-    let form = visit.form_to(&format!("/proposals/{}/say", proposal.id));
+    let form = context.form_to(&format!("/proposals/{}/say", proposal.id));
     let (choices, label) = if is_own {
         let choices = askers.iter().map(|asker| {
             let choice = Choice::new(asker.as_str(), language.member(asker.as_str()));
             if is_named(proposal, asker) { choice.chosen() } else { choice.note(words.not_named) }
         });
-        (visit.choices("parties", words.to, choices.collect()).many(), words.text)
+        (context.choices("parties", words.to, choices.collect()).many(), words.text)
     } else {
         let stances = [
             (Stance::Question, words.question),
@@ -216,71 +216,73 @@ fn offer(visit: &RequestContext, proposal: &Record, askers: &[MemberId]) -> Opti
             (Stance::CoSponsor, words.co_sponsor),
         ];
         let choices = stances.map(|(stance, label)| Choice::new(stance.as_str(), label));
-        (visit.choices("stance", words.stance, choices.into()), words.your_text)
+        (context.choices("stance", words.stance, choices.into()), words.your_text)
     };
-    let items = vec![choices.into(), visit.field("text", label).rows(5).into()];
+    let items = vec![choices.into(), context.field("text", label).rows(5).into()];
     Some(AnswerForm {
         title: if is_own { words.answer_title } else { words.say_title },
         ask: CompleteForm::new(form, items, Confirm::new(language, words.sentence, words.send)),
     })
 }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    if visit.person.role != Role::Operator {
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    if context.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
-    let proposal = record_of(visit).await?;
-    let conversation = conversation(visit, proposal.id, Some(&proposal)).await?;
+    let proposal = record_of(context).await?;
+    let conversation = conversation(context, proposal.id, Some(&proposal)).await?;
     let banners = conversation.banners.iter().map(String::as_str).chain([proposal.banner.as_str()]);
     let marking = HighestMarking::of(banners);
-    let title = visit.language.record_title(&proposal);
-    let page = PageContent::new(fill(Words::of(visit.language).page, &[&title]), marking, &Page { conversation })?;
+    let title = context.language.record_title(&proposal);
+    let page = PageContent::new(fill(Words::of(context.language).page, &[&title]), marking, &Page { conversation })?;
     Ok(page.breadcrumbs(vec![(title, format!("/proposals/{}", proposal.id))]))
 }
 
-pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    let words = Words::of(visit.language);
-    let proposal = record_of(visit).await?;
-    if proposal.originator == visit.person.member {
-        return answer(visit, &proposal).await;
+pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    let words = Words::of(context.language);
+    let proposal = record_of(context).await?;
+    if proposal.originator == context.person.member {
+        return answer(context, &proposal).await;
     }
-    let stance = visit.typed("stance").parse().map_err(|_| Problem::field("stance", words.choose))?;
-    let approval = Record::give_opinion(visit.node(), proposal.id, stance, visit.typed("text")).await?;
+    let stance = context.typed("stance").parse().map_err(|_| Problem::field("stance", words.choose))?;
+    let approval = Record::give_opinion(context.node(), proposal.id, stance, context.typed("text")).await?;
     let mut reached = Vec::new();
     if let Some(opinion) = approval.record() {
         // The approval exists already, so a failed preview is ignored.
-        reached =
-            ShareRequest::one(opinion, None, vec![proposal.originator]).preview(visit.node()).await.unwrap_or_default();
+        reached = ShareRequest::one(opinion, None, vec![proposal.originator])
+            .preview(context.node())
+            .await
+            .unwrap_or_default();
     }
-    let done = signatures::deferred(visit, format!("/proposals/{}", proposal.id), approval, |_| false).await?;
-    Ok(with_warnings(visit, done, &reached))
+    let done = signatures::deferred(context, format!("/proposals/{}", proposal.id), approval, |_| false).await?;
+    Ok(with_warnings(context, done, &reached))
 }
 
 /// Answers the partners that asked.
-async fn answer(visit: &RequestContext, proposal: &Record) -> Result<Done, Problem> {
-    let words = Words::of(visit.language);
-    let parties = chosen_parties(visit, words.choose_party)?;
-    if visit.typed("text").is_empty() {
+async fn answer(context: &RequestContext, proposal: &Record) -> Result<Done, Problem> {
+    let words = Words::of(context.language);
+    let parties = chosen_parties(context, words.choose_party)?;
+    if context.typed("text").is_empty() {
         return Err(Problem::field("text", words.write));
     }
     let of = proposal.own_proposal().map_err(|_| Problem::Missing)?.marking;
     let marking = Marking { releasable_to: parties.iter().copied().collect(), ..of };
     // The author of a proposal supports it.
-    let text = Some(visit.typed("text").to_owned());
+    let text = Some(context.typed("text").to_owned());
     let opinion = Document::Opinion(Opinion { marking, about: proposal.id, stance: Stance::Support, text });
-    let created = Record::create(visit.node(), &opinion, None).await?;
+    let created = Record::create(context.node(), &opinion, None).await?;
     let request = ShareRequest::one(created.id, Some(created.etag), parties);
-    let reached = request.preview(visit.node()).await?;
+    let reached = request.preview(context.node()).await?;
     // The form makes two changes, and each needs a request id of its own.
-    let approval = request.send(&visit.node().with_request_id(format!("{}-share", visit.request_id()))).await?;
-    let mut done = signatures::deferred(visit, format!("/proposals/{}", proposal.id), approval, |_| false).await?;
-    done.message.extend(share_again(visit, proposal, &request.parties).map(|(sentence, _)| format!(" {sentence}")));
-    Ok(with_warnings(visit, done, &reached))
+    let approval = request.send(&context.node().with_request_id(format!("{}-share", context.request_id()))).await?;
+    let mut done = signatures::deferred(context, format!("/proposals/{}", proposal.id), approval, |_| false).await?;
+    done.message.extend(share_again(context, proposal, &request.parties).map(|(sentence, _)| format!(" {sentence}")));
+    Ok(with_warnings(context, done, &reached))
 }
 
 /// Adds who would see nothing of the message, and why.
-fn with_warnings(visit: &RequestContext, mut done: Done, reached: &[ReleasePreview]) -> Done {
-    let (language, words) = (visit.language, Words::of(visit.language));
+fn with_warnings(context: &RequestContext, mut done: Done, reached: &[ReleasePreview]) -> Done {
+    let (language, words) = (context.language, Words::of(context.language));
     for hidden in reached.iter().filter(|reached| reached.sees == AccessLevel::Nothing) {
         let why = hidden.obstacle.as_ref().map(|obstacle| language.obstacle(obstacle)).unwrap_or_default();
         done.message = fill(words.unseen, &[&done.message, &language.the(hidden.party.as_str()), &why]);

@@ -27,11 +27,11 @@ texts! { struct Words {
 } }
 
 /// The tags and links for an own message that is meant for a partner.
-pub(super) async fn status(visit: &RequestContext, message: &Record) -> Result<Vec<Cell>, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
+pub(super) async fn status(context: &RequestContext, message: &Record) -> Result<Vec<Cell>, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
     let mut cells = Vec::new();
     if message.all_shares.is_empty() {
-        let asked = PendingRequests::pending(visit, Some(message.id.to_string())).await?;
+        let asked = PendingRequests::pending(context, Some(message.id.to_string())).await?;
         if let Some(request) = asked.address() {
             return Ok(vec![Cell::tag(words.pending, Tone::Waiting), Cell::link(words.request, request)]);
         }
@@ -41,22 +41,22 @@ pub(super) async fn status(visit: &RequestContext, message: &Record) -> Result<V
         let with = fill(words.with, &[&language.the_states(message.shared_with.iter().map(MemberId::as_str))]);
         cells.push(Cell::tag(words.shared, Tone::Active).note(with));
     }
-    cells.extend(blocked(visit, message).await);
-    if message.shared_with.is_empty() && visit.person.role == Role::Operator {
+    cells.extend(blocked(context, message).await);
+    if message.shared_with.is_empty() && context.person.role == Role::Operator {
         cells.push(Cell::link(words.withdraw, format!("/records/{}/withdraw", message.id)));
     }
     Ok(cells)
 }
 
 /// One tag for each partner that sees nothing of it.
-async fn blocked(visit: &RequestContext, message: &Record) -> Vec<Cell> {
-    let (language, words) = (visit.language, Words::of(visit.language));
+async fn blocked(context: &RequestContext, message: &Record) -> Vec<Cell> {
+    let (language, words) = (context.language, Words::of(context.language));
     let unseen: Vec<&Share> = message.all_shares.iter().filter(|share| share.sees_nothing).collect();
     let mut reached = Vec::new();
     // Only operators may ask for the reason. The status is shown without it, too.
-    if !unseen.is_empty() && visit.person.role == Role::Operator {
+    if !unseen.is_empty() && context.person.role == Role::Operator {
         let request = ShareRequest::one(message.id, None, unseen.iter().map(|share| share.party).collect());
-        reached = request.preview(visit.node()).await.unwrap_or_default();
+        reached = request.preview(context.node()).await.unwrap_or_default();
     }
     let cell = |share: &Share| {
         let obstacle = reached.iter().find(|it| it.party == share.party).and_then(|it| it.obstacle.as_ref());

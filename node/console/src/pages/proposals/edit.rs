@@ -49,11 +49,11 @@ struct ProposalStart {
 }
 
 /// Reads the beginning from the address or the hidden fields: empty, a copy, the text of an entry, or the data of official lists.
-async fn beginning(visit: &RequestContext) -> Result<ProposalStart, Problem> {
-    let words = Words::of(visit.language);
-    let copy = visit.carried("copy");
+async fn beginning(context: &RequestContext) -> Result<ProposalStart, Problem> {
+    let words = Words::of(context.language);
+    let copy = context.carried("copy");
     if !copy.is_empty() {
-        let record = Record::get(visit.node(), copy.parse().map_err(|_| Problem::Missing)?).await?;
+        let record = Record::get(context.node(), copy.parse().map_err(|_| Problem::Missing)?).await?;
         let proposal = record.own_proposal().map_err(|_| Problem::Missing)?;
         return Ok(ProposalStart {
             proposal,
@@ -62,11 +62,11 @@ async fn beginning(visit: &RequestContext) -> Result<ProposalStart, Problem> {
             original: Some(record),
         });
     }
-    let record = visit.carried("record");
+    let record = context.carried("record");
     let marking = Marking::originator_only(Tier::Restricted);
     if !record.is_empty() {
-        let designations = official::designations(visit, record).await?;
-        let lists = designations.iter().map(|it| visit.language.term("official_list", it.record.list.as_str()));
+        let designations = official::designations(context, record).await?;
+        let lists = designations.iter().map(|it| context.language.term("official_list", it.record.list.as_str()));
         let lists: std::collections::BTreeSet<String> = lists.collect();
         let proposal =
             comity_core::official::gaps::draft(&designations, marking, comity_system::now()).ok_or(Problem::Missing)?;
@@ -77,9 +77,9 @@ async fn beginning(visit: &RequestContext) -> Result<ProposalStart, Problem> {
             original: None,
         });
     }
-    let empty = PublicPart::new(Subject::new(SubjectKind::Person), statement::unwritten(visit.language));
+    let empty = PublicPart::new(Subject::new(SubjectKind::Person), statement::unwritten(context.language));
     let proposal = Proposal::of_text(empty, marking);
-    let Some(entry) = amended_entry(visit)? else {
+    let Some(entry) = amended_entry(context)? else {
         return Ok(ProposalStart {
             proposal,
             title: words.new.to_owned(),
@@ -87,33 +87,33 @@ async fn beginning(visit: &RequestContext) -> Result<ProposalStart, Problem> {
             original: None,
         });
     };
-    let part = Entry::get(visit.node(), &entry).await?.text().map_err(|_| Problem::Missing)?.into_part();
+    let part = Entry::get(context.node(), &entry).await?.text().map_err(|_| Problem::Missing)?.into_part();
     let proposal = Proposal { title: String::new(), ..Proposal::of_text(part, proposal.marking) };
     let title = fill(words.amend, &[proposal.subject.primary_name()]);
     Ok(ProposalStart { proposal, title, intro: words.amend_intro.to_owned(), original: None })
 }
 
-fn amended_entry(visit: &RequestContext) -> Result<Option<EntryId>, Problem> {
-    let entry = Some(visit.carried("entry")).filter(|entry| !entry.is_empty());
+fn amended_entry(context: &RequestContext) -> Result<Option<EntryId>, Problem> {
+    let entry = Some(context.carried("entry")).filter(|entry| !entry.is_empty());
     entry.map(str::parse).transpose().map_err(|_| Problem::Missing)
 }
 
-pub(super) async fn show_new(visit: &RequestContext) -> Result<PageContent, Problem> {
-    if visit.person.role != Role::Operator {
+pub(super) async fn show_new(context: &RequestContext) -> Result<PageContent, Problem> {
+    if context.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
-    let ProposalStart { proposal, title, intro, original } = beginning(visit).await?;
-    let mut inputs = names::primary_inputs(visit.language, &proposal.subject);
-    inputs.extend(original.is_none().then(|| marking::tier_input(visit.language, proposal.marking.tier)));
-    let mut form = StepForm::first(visit, intro, vec![Group::plain(inputs)]);
-    form.hidden.extend(["entry", "record", "copy"].map(|name| (name, visit.carried(name).to_owned())));
-    let marking = original.map_or_else(|| marking::chosen(visit), |it| HighestMarking::of([it.banner.as_str()]));
+    let ProposalStart { proposal, title, intro, original } = beginning(context).await?;
+    let mut inputs = names::primary_inputs(context.language, &proposal.subject);
+    inputs.extend(original.is_none().then(|| marking::tier_input(context.language, proposal.marking.tier)));
+    let mut form = StepForm::first(context, intro, vec![Group::plain(inputs)]);
+    form.hidden.extend(["entry", "record", "copy"].map(|name| (name, context.carried(name).to_owned())));
+    let marking = original.map_or_else(|| marking::chosen(context), |it| HighestMarking::of([it.banner.as_str()]));
     PageContent::new(title, marking, &form)
 }
 
-pub(super) async fn create(visit: &RequestContext) -> Result<Done, Problem> {
-    let ProposalStart { mut proposal, original, .. } = beginning(visit).await?;
-    let mut reader = FormReader::new(visit.language, visit.typed.clone());
+pub(super) async fn create(context: &RequestContext) -> Result<Done, Problem> {
+    let ProposalStart { mut proposal, original, .. } = beginning(context).await?;
+    let mut reader = FormReader::new(context.language, context.typed.clone());
     names::read_primary(&mut reader, &mut proposal.subject);
     if original.is_none() {
         marking::read_tier(&mut reader, &mut proposal.marking);
@@ -121,62 +121,63 @@ pub(super) async fn create(visit: &RequestContext) -> Result<Done, Problem> {
     }
     reader.check()?;
     let copy_of = original.as_ref().map(|it| it.id);
-    let amends = original.and_then(|it| it.amends).or(amended_entry(visit)?);
+    let amends = original.and_then(|it| it.amends).or(amended_entry(context)?);
     let record =
-        Record::create(visit.node(), &proposal.into_document(), amends.as_ref().map(|entry| (entry, copy_of))).await?;
+        Record::create(context.node(), &proposal.into_document(), amends.as_ref().map(|entry| (entry, copy_of)))
+            .await?;
     // A copy and an amendment are complete, so the person chooses the section to change.
     let first = Proposal::STEPS.first().filter(|_| copy_of.is_none() && amends.is_none());
-    Ok(created(visit, &record, first))
+    Ok(created(context, &record, first))
 }
 
 async fn step_page<'a>(
-    visit: &'a RequestContext,
+    context: &'a RequestContext,
     record: &'a Record,
     proposal: &'a Proposal,
 ) -> Result<Option<StepPage<'a, Proposal>>, Problem> {
-    let Some(mut page) = StepPage::open(visit, record, proposal).await? else { return Ok(None) };
+    let Some(mut page) = StepPage::open(context, record, proposal).await? else { return Ok(None) };
     if page.step.name == incidents::PAGE {
-        page.context.incidents = incidents::recorded(visit).await?;
-        page.context.attacks = incidents::listed(visit).await;
+        page.editor.incidents = incidents::recorded(context).await?;
+        page.editor.attacks = incidents::listed(context).await;
     }
     if page.step.name == links::PAGE {
-        Box::pin(links::look_up(&mut page.context, &proposal.subject.links)).await?;
+        Box::pin(links::look_up(&mut page.editor, &proposal.subject.links)).await?;
     }
     Ok(Some(page))
 }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (record, proposal) = own_proposal(visit).await?;
-    let content = match step_page(visit, &record, &proposal).await? {
-        Some(page) => page.show()?.cautions(incidents::remedy(visit, &record)),
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (record, proposal) = own_proposal(context).await?;
+    let content = match step_page(context, &record, &proposal).await? {
+        Some(page) => page.show()?.cautions(incidents::remedy(context, &record)),
         None => {
             let common = in_public(&proposal, &common_words(&proposal));
-            task_list::show(visit, &record, &proposal, common, next(visit, &record, &proposal))?
+            task_list::show(context, &record, &proposal, common, next(context, &record, &proposal))?
         }
     };
     // The editor shows those of a lost version itself.
     let mut cautions = record.cautions.clone();
     cautions.retain(|caution| !caution.code.as_ref().is_some_and(CautionCode::is_of_lost_version));
-    content.warning_of(visit.language, &cautions).with_undecided(visit, &record.id).await
+    content.warning_of(context.language, &cautions).with_undecided(context, &record.id).await
 }
 
 /// Links to what follows the writing.
-fn next(visit: &RequestContext, record: &Record, proposal: &Proposal) -> Vec<Cell> {
-    let words = Words::of(visit.language);
-    let can_table = visit.node().row().voting && statement::state(proposal) == State::Completed;
+fn next(context: &RequestContext, record: &Record, proposal: &Proposal) -> Vec<Cell> {
+    let words = Words::of(context.language);
+    let can_table = context.node().row().voting && statement::state(proposal) == State::Completed;
     let pages = [(words.preview, "preview"), (words.evidence, "evidence"), (words.share, "share")];
     let pages = pages.into_iter().chain(can_table.then_some((words.table, "lay")));
     pages.map(|(text, page)| Cell::link(text, format!("/proposals/{}/{page}", record.id))).collect()
 }
 
-pub(super) async fn replace(visit: &RequestContext) -> Result<Done, Problem> {
-    let (record, proposal) = own_proposal(visit).await?;
-    let page = step_page(visit, &record, &proposal).await?.ok_or(Problem::Missing)?;
-    if let Some(results) = links::search_results(visit) {
+pub(super) async fn replace(context: &RequestContext) -> Result<Done, Problem> {
+    let (record, proposal) = own_proposal(context).await?;
+    let page = step_page(context, &record, &proposal).await?.ok_or(Problem::Missing)?;
+    if let Some(results) = links::search_results(context) {
         return Ok(Done::show(page.show()?.cautions([results])));
     }
     let mut edited = page.read()?;
-    links::ensure_chosen(&page.context)?;
-    incidents::cite(&page.context, &mut edited.reader, &mut edited.draft).await?;
+    links::ensure_chosen(&page.editor)?;
+    incidents::cite(&page.editor, &mut edited.reader, &mut edited.draft).await?;
     Box::pin(page.save(edited)).await
 }

@@ -84,9 +84,9 @@ impl Draft for Proposal {
             title: |language| Words::of(language).assessment,
             readers: |language| Words::of(language).assessment_readers,
             state: |proposal| State::optional(proposal.assessment.is_none()),
-            groups: |context, proposal| {
+            groups: |editor, proposal| {
                 let (label, text) =
-                    (Words::of(context.visit.language).assessment_label, proposal.assessment.as_deref());
+                    (Words::of(editor.context.language).assessment_label, proposal.assessment.as_deref());
                 vec![Group::plain(vec![Input::text("assessment", label, 14, text.unwrap_or_default())])]
             },
             read: |reader, proposal| proposal.assessment = reader.optional("assessment"),
@@ -96,7 +96,7 @@ impl Draft for Proposal {
             title: |language| sources::Words::of(language).title,
             readers: |language| sources::Words::of(language).readers,
             state: |proposal| State::optional(proposal.sources.is_empty()),
-            groups: |context, proposal| sources::groups(context, &proposal.sources),
+            groups: |editor, proposal| sources::groups(editor, &proposal.sources),
             read: |reader, proposal| proposal.sources = sources::read(reader),
         },
         Step {
@@ -104,7 +104,7 @@ impl Draft for Proposal {
             title: |language| marking::Words::of(language).title,
             readers: |language| marking::Words::of(language).readers,
             state: |_| State::Completed,
-            groups: |context, proposal| marking::groups(context.visit.language, &context.parties, &proposal.marking),
+            groups: |editor, proposal| marking::groups(editor.context.language, &editor.parties, &proposal.marking),
             read: |reader, proposal| marking::read_into(reader, &mut proposal.marking),
         },
     ];

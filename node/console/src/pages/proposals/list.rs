@@ -59,18 +59,18 @@ struct List {
     listing: Listing,
 }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let title = visit.searched().to_owned();
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let title = context.searched().to_owned();
     let filter = RecordFilter { title, ..RecordFilter::of_kind(RecordKind::Proposal) };
-    let (records, next) = Record::page(visit.node(), &filter, PAGE_SIZE, visit.query_value(FROM)).await?;
-    let is_part = !next.is_empty() || !visit.query_value(FROM).is_empty();
-    let further = address("/proposals", [(Search::NAME, visit.query_value(Search::NAME)), (FROM, next.as_str())]);
-    let statuses = ProposalStatus::of_all(visit.node(), &records).await?;
+    let (records, next) = Record::page(context.node(), &filter, PAGE_SIZE, context.query_value(FROM)).await?;
+    let is_part = !next.is_empty() || !context.query_value(FROM).is_empty();
+    let further = address("/proposals", [(Search::NAME, context.query_value(Search::NAME)), (FROM, next.as_str())]);
+    let statuses = ProposalStatus::of_all(context.node(), &records).await?;
     let rows = records.iter().zip(&statuses).map(|(record, status)| {
         let title = Some(language.record_title(record)).filter(|title| !title.is_empty());
         let shared = match names(language, &record.readers()) {
-            _ if record.originator != visit.person.member => words.ours.to_owned(),
+            _ if record.originator != context.person.member => words.ours.to_owned(),
             names if names.is_empty() => words.nobody.to_owned(),
             names => names,
         };
@@ -83,17 +83,17 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
         ]
     });
     let columns = [words.what, words.status, words.marking, words.shared, words.changed];
-    let is_operator = visit.person.role == Role::Operator;
+    let is_operator = context.person.role == Role::Operator;
     let others = [(words.gaps, "/proposals/gaps"), (words.official, "/proposals/official")];
     let others = others.into_iter().chain(is_operator.then_some((words.several, "/sets/table")));
     let page = List {
         new: is_operator.then_some(words.new),
         // Recipients have no list.
-        others: others.filter(|_| visit.node().row().voting).map(|(text, to)| Cell::link(text, to)).collect(),
+        others: others.filter(|_| context.node().row().voting).map(|(text, to)| Cell::link(text, to)).collect(),
         more: is_part.then_some(words.more),
         further: (!next.is_empty()).then(|| Cell::link(words.further, further)),
-        search: (is_part || !filter.title.is_empty()).then(|| visit.search(words.search, words.search_hint)),
-        listing: visit.listing(Table::new(language, words.all, &columns, rows.collect())),
+        search: (is_part || !filter.title.is_empty()).then(|| context.search(words.search, words.search_hint)),
+        listing: context.listing(Table::new(language, words.all, &columns, rows.collect())),
     };
     PageContent::new(words.title, HighestMarking::of(records.iter().map(|record| record.banner.as_str())), &page)
 }

@@ -46,31 +46,32 @@ struct Official {
     pages: NextPage,
 }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let (found, token) = match visit.searched() {
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let (found, token) = match context.searched() {
         "" => (None, String::new()),
         name => {
             let (subjects, token) =
-                MatchedSubject::find_page(visit.node(), name, PAGE_SIZE, visit.query_value(NextPage::TOKEN)).await?;
-            let rows = subjects.iter().map(|subject| row(visit, subject)).collect();
+                MatchedSubject::find_page(context.node(), name, PAGE_SIZE, context.query_value(NextPage::TOKEN))
+                    .await?;
+            let rows = subjects.iter().map(|subject| row(context, subject)).collect();
             (Some(Table::new(language, words.found, &[words.name, words.lists, words.scope, words.next], rows)), token)
         }
     };
-    let search = visit.search(words.search, words.search_hint);
-    let page = Official { words, search, found, pages: visit.next_page(&token) };
+    let search = context.search(words.search, words.search_hint);
+    let page = Official { words, search, found, pages: context.next_page(&token) };
     PageContent::new(words.title, HighestMarking::default(), &page)
 }
 
-fn row(visit: &RequestContext, subject: &MatchedSubject) -> Vec<Cell> {
-    let (language, words) = (visit.language, Words::of(visit.language));
+fn row(context: &RequestContext, subject: &MatchedSubject) -> Vec<Cell> {
+    let (language, words) = (context.language, Words::of(context.language));
     let list = |record: &SourceRecord| language.term("official_list", record.list.as_str());
     let mut lists: Vec<String> = subject.official_records().map(list).collect();
     lists.sort_unstable();
     lists.dedup();
     let next = match (subject.entry(), subject.official_records().next()) {
         (Some(entry), _) => Cell::link(fill(words.entry, &[&subject.name]), format!("/list/{entry}")),
-        (None, Some(record)) if visit.person.role == Role::Operator => {
+        (None, Some(record)) if context.person.role == Role::Operator => {
             let to = address("/proposals/new", [("record", record.to_string().as_str())]);
             Cell::link(fill(words.write, &[&subject.name]), to)
         }
@@ -85,18 +86,18 @@ fn row(visit: &RequestContext, subject: &MatchedSubject) -> Vec<Cell> {
 }
 
 /// The data of all official lists about the subject of a record.
-pub(super) async fn designations(visit: &RequestContext, record: &str) -> Result<Vec<Designation>, Problem> {
-    let subject = MatchedSubject::get(visit.node(), &record.parse().map_err(|_| Problem::Missing)?).await?;
-    read(visit, subject.official_records().cloned().collect()).await
+pub(super) async fn designations(context: &RequestContext, record: &str) -> Result<Vec<Designation>, Problem> {
+    let subject = MatchedSubject::get(context.node(), &record.parse().map_err(|_| Problem::Missing)?).await?;
+    read(context, subject.official_records().cloned().collect()).await
 }
 
 /// The records themselves.
 pub(in crate::pages) async fn read(
-    visit: &RequestContext,
+    context: &RequestContext,
     records: Vec<SourceRecord>,
 ) -> Result<Vec<Designation>, Problem> {
     let one = |record: SourceRecord| async move {
-        match ImportedRecord::get(visit.node(), &record).await {
+        match ImportedRecord::get(context.node(), &record).await {
             // An entry can cite a record that left its list before this node's first import.
             Err(error) if error.reason() == Some(Reason::NotFound) => Ok(None),
             found => found?.checked().map(Some).map_err(|_| Problem::Missing),

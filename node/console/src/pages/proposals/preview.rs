@@ -62,13 +62,13 @@ struct Preview {
     marking: String,
 }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let (record, proposal) = own_proposal(visit).await?;
-    let others = roster::others(visit).await?;
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let (record, proposal) = own_proposal(context).await?;
+    let others = roster::others(context).await?;
     let named = others.iter().copied().filter(|party| proposal.marking.releasable_to.contains(party));
-    let reached = reached(visit, &record, named.collect()).await?;
-    let here = |reader: &str| format!("{}?as={reader}", visit.path);
+    let reached = reached(context, &record, named.collect()).await?;
+    let here = |reader: &str| format!("{}?as={reader}", context.path);
     let public = Cell::link(words.public, here(PUBLIC));
     let mut rows = vec![vec![public, words.public_sees.into(), words.public_when.into()]];
     rows.extend(others.iter().map(|party| {
@@ -91,24 +91,24 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
         let when = if record.shared_with.contains(party) { words.shared_now } else { words.partner_when };
         vec![Cell::link(name, here(party.as_str())), sees.into(), when.into()]
     }));
-    let reader = visit.query_value("as");
+    let reader = context.query_value("as");
     let sees = reached.iter().find(|it| it.party.as_str() == reader).map_or(AccessLevel::Nothing, |it| it.sees);
     let common = common_words(&proposal);
     let mut case = match sees {
         AccessLevel::Read => Some(Case::released(language, proposal.read_body())),
-        AccessLevel::ReadSources => Some(with_sources(visit, &proposal)),
+        AccessLevel::ReadSources => Some(with_sources(context, &proposal)),
         AccessLevel::Nothing | AccessLevel::Discover | AccessLevel::Unknown => {
             (reader == PUBLIC).then(|| Case::new(language, &proposal.public_part()))
         }
     };
-    name_links(visit, Vec::from_iter(&mut case)).await?;
-    translations::mark_outdated(visit, Vec::from_iter(&mut case), record.amends.as_ref()).await?;
+    name_links(context, Vec::from_iter(&mut case)).await?;
+    translations::mark_outdated(context, Vec::from_iter(&mut case), record.amends.as_ref()).await?;
     let name = if reader == PUBLIC { words.public.to_lowercase() } else { language.the(reader) };
     let sees_something = case.is_some() || sees == AccessLevel::Discover;
     let page = Preview {
         words,
         readers: Table::new(language, words.readers, &[words.who, words.sees, words.when], rows),
-        change_marking: marking::link(language, &record, &visit.path),
+        change_marking: marking::link(language, &record, &context.path),
         exactly: if sees_something { fill(words.exactly, &[&name]) } else { String::new() },
         has_common: case.is_some() && !in_public(&proposal, &common).is_empty(),
         case: case.map(|case| case.mark(&common)),
@@ -123,22 +123,22 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
 }
 
 /// The parts that the node would release, made by the same functions.
-fn with_sources(visit: &RequestContext, proposal: &Proposal) -> Case {
-    let case = Case::released(visit.language, proposal.read_body());
+fn with_sources(context: &RequestContext, proposal: &Proposal) -> Case {
+    let case = Case::released(context.language, proposal.read_body());
     match Document::Proposal(Box::new(proposal.clone())).sources_body() {
-        SourcesBody::Sources(sources) => case.with_sources(visit.language, &sources),
+        SourcesBody::Sources(sources) => case.with_sources(context.language, &sources),
         _ => case,
     }
 }
 
 /// What partners would see according to the policies. The node only gives this for partners in the marking.
 async fn reached(
-    visit: &RequestContext,
+    context: &RequestContext,
     record: &Record,
     parties: Vec<MemberId>,
 ) -> Result<Vec<ReleasePreview>, Problem> {
     if parties.is_empty() {
         return Ok(Vec::new());
     }
-    Ok(ShareRequest::one(record.id, Some(record.etag), parties).preview(visit.node()).await?)
+    Ok(ShareRequest::one(record.id, Some(record.etag), parties).preview(context.node()).await?)
 }

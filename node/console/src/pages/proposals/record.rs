@@ -15,23 +15,23 @@ use crate::server::request_context::RequestContext;
 use crate::sharing::no_access;
 
 /// The record in the address.
-pub(in crate::pages) async fn record_of(visit: &RequestContext) -> Result<Record, Problem> {
-    Ok(Record::get(visit.node(), visit.parsed_id("id")?).await?)
+pub(in crate::pages) async fn record_of(context: &RequestContext) -> Result<Record, Problem> {
+    Ok(Record::get(context.node(), context.parsed_id("id")?).await?)
 }
 
 /// The own proposal in the address, with all its parts, to be edited, shared or tabled.
-pub(super) async fn own_proposal(visit: &RequestContext) -> Result<(Record, Proposal), Problem> {
-    if visit.person.role != Role::Operator {
+pub(super) async fn own_proposal(context: &RequestContext) -> Result<(Record, Proposal), Problem> {
+    if context.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
-    let record = record_of(visit).await?;
+    let record = record_of(context).await?;
     let proposal = record.own_proposal().map_err(|_| Problem::Missing)?;
     Ok((record, proposal))
 }
 
 /// The version that was current when the form was opened.
-pub(super) fn form_etag(visit: &RequestContext) -> Result<VersionId, Problem> {
-    visit.typed("etag").parse().map_err(|_| Problem::Missing)
+pub(super) fn form_etag(context: &RequestContext) -> Result<VersionId, Problem> {
+    context.typed("etag").parse().map_err(|_| Problem::Missing)
 }
 
 /// The names of parties, with commas between them.

@@ -54,54 +54,54 @@ struct Share {
     offer: Option<CompleteForm>,
 }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let words = Words::of(visit.language);
-    let (record, proposal) = own_proposal(visit).await?;
-    let evidence = Box::pin(shared_evidence::of_proposal(visit, &record)).await?;
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let words = Words::of(context.language);
+    let (record, proposal) = own_proposal(context).await?;
+    let evidence = Box::pin(shared_evidence::of_proposal(context, &record)).await?;
     let title = fill(words.title, &[proposal.subject.primary_name()]);
     let marking = HighestMarking::of(evidence.iter().chain([&record]).map(|it| it.banner.as_str()));
-    let edit = marking::link(visit.language, &record, &visit.path);
-    let offer = offer(visit, &record, &proposal.marking, &evidence).await?;
+    let edit = marking::link(context.language, &record, &context.path);
+    let offer = offer(context, &record, &proposal.marking, &evidence).await?;
     let preview = Cell::link(words.preview, format!("/proposals/{}/preview", record.id));
     let has_common = !in_public(&proposal, &common_words(&proposal)).is_empty();
     PageContent::new(title, marking, &Share { words, edit, preview, has_common, offer })?
         .breadcrumbs(vec![(proposal.subject.primary_name().to_owned(), format!("/proposals/{}", record.id))])
-        .with_undecided(visit, &record.id)
+        .with_undecided(context, &record.id)
         .await
 }
 
 /// The form for choosing partners for an own record and its evidence. `None` if its marking names no other state.
 pub(in crate::pages) async fn offer(
-    visit: &RequestContext,
+    context: &RequestContext,
     record: &Record,
     marking: &Marking,
     evidence: &[Record],
 ) -> Result<Option<CompleteForm>, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
+    let (language, words) = (context.language, Words::of(context.language));
     // The node gives no preview for partners that are not in the marking.
     let may_have = |party: &MemberId| marking.releasable_to.contains(party);
-    let parties: Vec<MemberId> = roster::others(visit).await?.into_iter().filter(may_have).collect();
+    let parties: Vec<MemberId> = roster::others(context).await?.into_iter().filter(may_have).collect();
     if parties.is_empty() {
         return Ok(None);
     }
-    let groups = group_choices(visit, &parties).await;
-    let evidence = Box::pin(shared_evidence::choices(visit, evidence, &parties)).await?;
+    let groups = group_choices(context, &parties).await;
+    let evidence = Box::pin(shared_evidence::choices(context, evidence, &parties)).await?;
     let request = ShareRequest::one(record.id, Some(record.etag), parties);
-    let (reached, mut cautions) = request.preview_with_cautions(visit.node()).await?;
+    let (reached, mut cautions) = request.preview_with_cautions(context.node()).await?;
     let end = earliest_end(&cautions);
     cautions.retain(|caution| !is_only_the_end(caution, end));
     let has_assessment = record.own_proposal().is_ok_and(|proposal| proposal.assessment.is_some());
     let parties = reached.iter().map(|reached| {
         let choice = Choice::new(reached.party.as_str(), language.member(reached.party.as_str()));
-        let is_chosen = visit.query.all("parties").any(|code| code == reached.party.as_str());
+        let is_chosen = context.query.all("parties").any(|code| code == reached.party.as_str());
         let mut note = vec![would_see(language, reached, has_assessment)];
         note.extend(would_replace(language, reached, &cautions));
         Choice { is_chosen, ..choice.note(note.join(" ")) }
     });
-    let parties = visit.choices("parties", words.parties, parties.chain(groups).collect()).hint(words.hint).many();
+    let parties = context.choices("parties", words.parties, parties.chain(groups).collect()).hint(words.hint).many();
     let confirm = Confirm::new(language, words.sentence, words.send);
-    let items = [parties.into()].into_iter().chain(evidence).chain([last_day::field(visit, end).into()]).collect();
-    let form = CompleteForm::new(visit.form(), items, confirm).hidden("etag", record.etag.to_string());
+    let items = [parties.into()].into_iter().chain(evidence).chain([last_day::field(context, end).into()]).collect();
+    let form = CompleteForm::new(context.form(), items, confirm).hidden("etag", record.etag.to_string());
     Ok(Some(form.hidden(last_day::PRESENT_END, end.map(|end| end.to_string()).unwrap_or_default())))
 }
 
@@ -121,10 +121,10 @@ fn is_only_the_end(caution: &Coded<CautionCode>, end: Option<Timestamp>) -> bool
 }
 
 /// One choice for each group with several of these parties. Its value is their codes, so that what was shown is what is requested.
-async fn group_choices(visit: &RequestContext, parties: &[MemberId]) -> Vec<Choice> {
-    let (language, words) = (visit.language, Words::of(visit.language));
+async fn group_choices(context: &RequestContext, parties: &[MemberId]) -> Vec<Choice> {
+    let (language, words) = (context.language, Words::of(context.language));
     // The form works without the groups, too.
-    let groups = PartyGroups::get(visit.node()).await.map(|it| it.groups).unwrap_or_default();
+    let groups = PartyGroups::get(context.node()).await.map(|it| it.groups).unwrap_or_default();
     let choices = groups.iter().filter_map(|group| {
         let codes: Vec<&str> = group.parties.iter().filter(|it| parties.contains(it)).map(MemberId::as_str).collect();
         let choice = Choice::new(codes.join(CODE_SEPARATOR), fill(words.group, &[&language.group(&group.name)]));
@@ -133,24 +133,24 @@ async fn group_choices(visit: &RequestContext, parties: &[MemberId]) -> Vec<Choi
     choices.collect()
 }
 
-pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    ask(visit, format!("/proposals/{}", visit.id("id"))).await
+pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    ask(context, format!("/proposals/{}", context.id("id"))).await
 }
 
 /// Requests that the record in the address and the ticked evidence be shared, then opens another page.
-pub(in crate::pages) async fn ask(visit: &RequestContext, to: String) -> Result<Done, Problem> {
-    let parties = chosen_parties(visit, Words::of(visit.language).choose)?;
-    let mut request = ShareRequest::one(visit.parsed_id("id")?, Some(form_etag(visit)?), parties);
-    request.until = last_day::typed_end(visit).map_err(|why| Problem::field(last_day::FIELD, why))?;
-    request.records.extend(shared_evidence::chosen(visit)?);
-    let approval = request.send(visit.node()).await?;
+pub(in crate::pages) async fn ask(context: &RequestContext, to: String) -> Result<Done, Problem> {
+    let parties = chosen_parties(context, Words::of(context.language).choose)?;
+    let mut request = ShareRequest::one(context.parsed_id("id")?, Some(form_etag(context)?), parties);
+    request.until = last_day::typed_end(context).map_err(|why| Problem::field(last_day::FIELD, why))?;
+    request.records.extend(shared_evidence::chosen(context)?);
+    let approval = request.send(context.node()).await?;
     // There is no signed command for sharing.
-    signatures::deferred(visit, to, approval, |_| false).await
+    signatures::deferred(context, to, approval, |_| false).await
 }
 
 /// The parties that were chosen in the form. If there is none, or one is invalid, the error is `choose`.
-pub(super) fn chosen_parties(visit: &RequestContext, choose: &str) -> Result<Vec<MemberId>, Problem> {
-    let codes = visit.typed.all("parties").flat_map(|value| value.split(CODE_SEPARATOR));
+pub(super) fn chosen_parties(context: &RequestContext, choose: &str) -> Result<Vec<MemberId>, Problem> {
+    let codes = context.typed.all("parties").flat_map(|value| value.split(CODE_SEPARATOR));
     let parties: Option<BTreeSet<MemberId>> = codes.map(|party| party.parse().ok()).collect();
     parties.filter(|parties| !parties.is_empty()).map(Vec::from_iter).ok_or_else(|| Problem::field("parties", choose))
 }

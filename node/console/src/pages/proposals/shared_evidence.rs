@@ -31,23 +31,23 @@ const FIELD: &str = "evidence";
 const PREVIEWED_MAX: usize = 200;
 
 /// The evidence on an own proposal, and on the entry that it created or amends.
-pub(super) async fn of_proposal(visit: &RequestContext, record: &Record) -> Result<Vec<Record>, Problem> {
-    let entry = match ProposalStatus::of(visit.node(), record).await? {
+pub(super) async fn of_proposal(context: &RequestContext, record: &Record) -> Result<Vec<Record>, Problem> {
+    let entry = match ProposalStatus::of(context.node(), record).await? {
         ProposalStatus::Adopted { entry, .. } | ProposalStatus::Tabled { amends: Some(entry), .. } => Some(entry),
         _ => record.amends.clone(),
     };
-    let mut all = related::of_case(visit, entry, Some(record.id), false, RecordKind::Evidence).await?;
+    let mut all = related::of_case(context, entry, Some(record.id), false, RecordKind::Evidence).await?;
     all.retain(is_editable);
     Ok(all)
 }
 
 /// A tick box for each own reference, with what each of these parties would see of it. None is ticked in advance.
 pub(super) async fn choices(
-    visit: &RequestContext,
+    context: &RequestContext,
     evidence: &[Record],
     parties: &[MemberId],
 ) -> Result<Option<Item>, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
+    let (language, words) = (context.language, Words::of(context.language));
     let own = Vec::from_iter(evidence.iter().filter(|record| is_editable(record)));
     let named_and_others = |record: &Record| -> (Vec<MemberId>, Vec<MemberId>) {
         let named = record.marking().map(|marking| marking.releasable_to).unwrap_or_default();
@@ -61,7 +61,7 @@ pub(super) async fn choices(
     for (parties, records) in alike.into_iter().filter(|(parties, _)| !parties.is_empty()) {
         for records in records.chunks(PREVIEWED_MAX) {
             let request = ShareRequest { records: records.to_vec(), parties: parties.clone(), until: None };
-            let (reached, cautions) = request.preview_with_cautions(visit.node()).await?;
+            let (reached, cautions) = request.preview_with_cautions(context.node()).await?;
             for it in reached {
                 replaced.entry(it.record).or_default().extend(would_replace(language, &it, &cautions));
                 views.entry(it.record).or_default().entry(would_see(language, &it, false)).or_default().push(it.party);
@@ -77,19 +77,19 @@ pub(super) async fn choices(
         let mut choice = Choice::new(format!("{}.{}", record.id, record.etag), language.record_title(record));
         if !others.is_empty() {
             note.push(fill(words.not_named, &[&language.the_states(others.iter().map(MemberId::as_str))]));
-            choice.link = Some(marking::link(language, record, &visit.path));
+            choice.link = Some(marking::link(language, record, &context.path));
         }
         choice.note(note.join(" "))
     };
     let choices = Vec::from_iter(own.into_iter().map(choice));
-    Ok((!choices.is_empty()).then(|| visit.choices(FIELD, words.which, choices).hint(words.hint).many().into()))
+    Ok((!choices.is_empty()).then(|| context.choices(FIELD, words.which, choices).hint(words.hint).many().into()))
 }
 
 /// The ticked references, each in the version that the form showed.
-pub(super) fn chosen(visit: &RequestContext) -> Result<Vec<(RecordId, Option<VersionId>)>, Problem> {
+pub(super) fn chosen(context: &RequestContext) -> Result<Vec<(RecordId, Option<VersionId>)>, Problem> {
     let read = |value: &str| {
         let (id, version) = value.split_once('.')?;
         Some((id.parse().ok()?, Some(version.parse().ok()?)))
     };
-    visit.typed.all(FIELD).map(|value| read(value).ok_or(Problem::Missing)).collect()
+    context.typed.all(FIELD).map(|value| read(value).ok_or(Problem::Missing)).collect()
 }

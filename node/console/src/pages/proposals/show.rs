@@ -92,15 +92,15 @@ pub(in crate::pages) struct GuessedEntry {
 }
 
 pub(in crate::pages) async fn section(
-    visit: &RequestContext,
+    context: &RequestContext,
     record: &Record,
     status: &ProposalStatus,
     Setting { entry, change, guess }: Setting<'_>,
 ) -> Result<CasePart, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
+    let (language, words) = (context.language, Words::of(context.language));
     let is_main_text = entry.is_none_or(|entry| entry.text().is_err());
     let proposal = record.own_proposal().ok();
-    let conversation = conversation(visit, record.id, Some(record)).await?;
+    let conversation = conversation(context, record.id, Some(record)).await?;
     let mut banners: Vec<&str> = vec![&record.banner];
     banners.extend(conversation.banners.iter().map(String::as_str));
     let marking = HighestMarking::of(banners);
@@ -116,8 +116,8 @@ pub(in crate::pages) async fn section(
             (Vec::new(), case, fill(text, &[&language.the(record.originator.as_str())]))
         }
     };
-    name_links(visit, Vec::from_iter(&mut case)).await?;
-    translations::mark_outdated(visit, Vec::from_iter(&mut case), entry.map(|entry| &entry.id)).await?;
+    name_links(context, Vec::from_iter(&mut case)).await?;
+    translations::mark_outdated(context, Vec::from_iter(&mut case), entry.map(|entry| &entry.id)).await?;
     let folded_as = match status {
         _ if change.is_some() => words.whole_text,
         // The entry above has what became of its text.
@@ -133,14 +133,14 @@ pub(in crate::pages) async fn section(
         guess,
         folded_as,
         conversation,
-        about: about(visit, record, status, proposal.as_ref().map(|proposal| &proposal.marking)),
+        about: about(context, record, status, proposal.as_ref().map(|proposal| &proposal.marking)),
     };
     let title = language.record_title(record);
     let title = if title.is_empty() { words.no_title } else { &title };
     let content = PageContent::new(title, marking, &page)?.status(status_cell(language, record, status));
     let content = content.warning_of(language, &record.cautions_of_lost_version());
     let part = CasePart::new(content, page.case.as_ref().filter(|_| is_main_text));
-    let actions = next(visit, record, status).into_iter().chain(record_actions::links(visit, record));
+    let actions = next(context, record, status).into_iter().chain(record_actions::links(context, record));
     Ok(CasePart { actions: (words.next, actions.collect()), ..part })
 }
 
@@ -172,12 +172,12 @@ pub(super) fn released(language: Language, record: &Record) -> Option<Case> {
 }
 
 /// Links to what this person can do with it.
-fn next(visit: &RequestContext, record: &Record, status: &ProposalStatus) -> Vec<Cell> {
-    let words = Words::of(visit.language);
-    if visit.person.role != Role::Operator {
+fn next(context: &RequestContext, record: &Record, status: &ProposalStatus) -> Vec<Cell> {
+    let words = Words::of(context.language);
+    if context.person.role != Role::Operator {
         return Vec::new();
     }
-    if record.originator != visit.person.member {
+    if record.originator != context.person.member {
         let evidence = Cell::link(words.evidence, format!("/proposals/{}/evidence", record.id));
         return Vec::from_iter(record.read_body().map(|_| evidence));
     }
@@ -202,7 +202,7 @@ fn next(visit: &RequestContext, record: &Record, status: &ProposalStatus) -> Vec
         (words.evidence, "evidence", true),
         (words.preview, "preview", can_edit),
         (words.share, "share", !is_annulled(status)),
-        (table.unwrap_or_default(), "lay", table.is_some() && visit.node().row().voting),
+        (table.unwrap_or_default(), "lay", table.is_some() && context.node().row().voting),
     ];
     let pages = pages.into_iter().filter(|(.., can)| *can);
     let links = pages.map(|(text, page, _)| Cell::link(text, format!("/proposals/{}/{page}", record.id)));
@@ -213,8 +213,8 @@ const fn is_annulled(status: &ProposalStatus) -> bool {
     matches!(status, ProposalStatus::Annulled { .. })
 }
 
-fn about(visit: &RequestContext, record: &Record, status: &ProposalStatus, marking: Option<&Marking>) -> Vec<Fact> {
-    let (language, words) = (visit.language, Words::of(visit.language));
+fn about(context: &RequestContext, record: &Record, status: &ProposalStatus, marking: Option<&Marking>) -> Vec<Fact> {
+    let (language, words) = (context.language, Words::of(context.language));
     let parties = marking.into_iter().flat_map(|marking| &marking.releasable_to);
     let parties: Vec<&str> = parties.map(|party| language.member(party.as_str())).collect();
     let may_go_to = marking.map(|marking| {
@@ -234,7 +234,7 @@ fn about(visit: &RequestContext, record: &Record, status: &ProposalStatus, marki
         Fact::several(words.may_go_to, may_go_to),
         Fact::several(words.shared, shares(language, record)),
         held::fact(language, record),
-        Fact::several(words.author, (!record.author.is_empty()).then(|| visit.colleague(&record.author))),
+        Fact::several(words.author, (!record.author.is_empty()).then(|| context.colleague(&record.author))),
         record.update_time.map(|_| Fact::new(words.changed, language.time(record.update_time))),
     ];
     facts.into_iter().flatten().chain(terms(language, record)).collect()

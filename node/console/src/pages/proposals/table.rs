@@ -75,13 +75,13 @@ struct TablingPage {
     search: Search,
 }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let (record, proposal) = own_proposal(visit).await?;
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let (record, proposal) = own_proposal(context).await?;
     let name = proposal.subject.primary_name();
-    let entries = entry_search::like(visit, &proposal.subject, visit.searched(), record.amends.as_ref()).await?;
+    let entries = entry_search::like(context, &proposal.subject, context.searched(), record.amends.as_ref()).await?;
     let part = proposal.public_part();
-    let (closed, is_unchanged) = match ProposalStatus::of(visit.node(), &record).await? {
+    let (closed, is_unchanged) = match ProposalStatus::of(context.node(), &record).await? {
         ProposalStatus::Tabled { .. } => (words.open, false),
         ProposalStatus::Adopted { .. } => (words.adopted, false),
         ProposalStatus::Annulled { .. } => (words.annulled, false),
@@ -100,8 +100,8 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
     };
     let common = common_words(&proposal);
     let mut case = Case::new(language, &part).mark(&common);
-    name_links(visit, vec![&mut case]).await?;
-    translations::mark_outdated(visit, vec![&mut case], record.amends.as_ref()).await?;
+    name_links(context, vec![&mut case]).await?;
+    translations::mark_outdated(context, vec![&mut case], record.amends.as_ref()).await?;
     let new = Choice::new(NEW, words.list);
     let new = if entries.is_empty() { new.chosen() } else { new };
     let amend = entries.iter().map(|it| {
@@ -110,12 +110,12 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
     });
     // A draft of an amendment is never a new entry.
     let aims = record.amends.is_none().then_some(new).into_iter().chain(amend).collect();
-    let mut items = vec![visit.choices("amends", words.aim, aims).into()];
+    let mut items = vec![context.choices("amends", words.aim, aims).into()];
     if record.cautions.iter().any(|caution| matches!(caution.code, Some(CautionCode::AmendedSince { .. }))) {
-        items.push(visit.choices(CONFIRM_BASE, words.base, vec![Choice::new("yes", words.compared)]).many().into());
+        items.push(context.choices(CONFIRM_BASE, words.base, vec![Choice::new("yes", words.compared)]).many().into());
     }
     let offered = entries.iter().filter(|_| closed.is_empty());
-    let ballots = try_join_all(offered.map(|entry| ballot_in_the_way(visit, &entry.id, false))).await?;
+    let ballots = try_join_all(offered.map(|entry| ballot_in_the_way(context, &entry.id, false))).await?;
     let incomplete = part.check_case().err();
     let incomplete = incomplete.iter().flat_map(|wrong| wrong.as_slice());
     let page = TablingPage {
@@ -126,32 +126,33 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
         case,
         common: in_public(&proposal, &common),
         changes: entries.iter().filter_map(change).collect(),
-        search: visit.search(words.search, words.search_hint),
+        search: context.search(words.search, words.search_hint),
         incomplete: incomplete.map(|wrong| language.violation(wrong)).collect(),
         edit: Cell::button(words.complete_it, format!("{address}/edit?page=case")),
-        ask: CompleteForm::new(visit.form(), items, Confirm::new(language, words.sentence, words.send))
+        ask: CompleteForm::new(context.form(), items, Confirm::new(language, words.sentence, words.send))
             .hidden("etag", record.etag.to_string()),
     };
     PageContent::new(fill(words.title, &[name]), HighestMarking::of([record.banner.as_str()]), &page)?
         .breadcrumbs(vec![(words.proposals.to_owned(), "/proposals".to_owned()), (name.to_owned(), address)])
         .cautions(cautions(language, &record.cautions).into_iter().chain(ballots.into_iter().flatten()))
-        .with_undecided(visit, &record.id)
+        .with_undecided(context, &record.id)
         .await
 }
 
-pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    let (record, proposal) = own_proposal(visit).await?;
-    let amends: Option<EntryId> = match visit.typed("amends") {
-        "" => return Err(Problem::field("amends", Words::of(visit.language).choose)),
+pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    let (record, proposal) = own_proposal(context).await?;
+    let amends: Option<EntryId> = match context.typed("amends") {
+        "" => return Err(Problem::field("amends", Words::of(context.language).choose)),
         NEW => record.amends.clone(),
         entry => Some(entry.parse().map_err(|_| Problem::Missing)?),
     };
-    let is_confirmed = !visit.typed(CONFIRM_BASE).is_empty();
-    let approval = Record::table(visit.node(), record.id, form_etag(visit)?, amends.as_ref(), is_confirmed).await?;
+    let is_confirmed = !context.typed(CONFIRM_BASE).is_empty();
+    let approval = Record::table(context.node(), record.id, form_etag(context)?, amends.as_ref(), is_confirmed).await?;
     let motion = match amends {
         None => Motion::List { proposal: record.id },
         Some(entry) => Motion::Amend { entry, proposal: record.id },
     };
     let (to, text) = (format!("/proposals/{}", record.id), proposal.public_part());
-    signatures::deferred(visit, to, approval.clone(), |command| approval.tables_proposal(command, &motion, &text)).await
+    signatures::deferred(context, to, approval.clone(), |command| approval.tables_proposal(command, &motion, &text))
+        .await
 }

@@ -53,12 +53,13 @@ pub(super) fn status(language: Language, recall: &Recall) -> Cell {
     tag.note(fill(words.replies, &[&answered.to_string(), &all.to_string()]))
 }
 
-pub(super) async fn show(visit: &RequestContext, id: RecordId) -> Result<PageContent, Problem> {
-    let (language, words, common) = (visit.language, Words::of(visit.language), record_page::Words::of(visit.language));
-    let recall = Recall::get(visit.node(), id).await?;
+pub(super) async fn show(context: &RequestContext, id: RecordId) -> Result<PageContent, Problem> {
+    let (language, words, common) =
+        (context.language, Words::of(context.language), record_page::Words::of(context.language));
+    let recall = Recall::get(context.node(), id).await?;
     // The reason has the marking of the recall, which is a record itself.
     let filter = RecordFilter { id_prefix: recall.id.to_string(), ..RecordFilter::of_kind(RecordKind::Recall) };
-    let (marked, _) = Record::list(visit.node(), &filter, 1).await?;
+    let (marked, _) = Record::list(context.node(), &filter, 1).await?;
     let has_copies = recall.parties.iter().any(has_copy);
     let lead = match (recall.parties.iter().all(RecallParty::has_answered), has_copies) {
         (false, _) => words.awaited_lead,
@@ -75,10 +76,10 @@ pub(super) async fn show(visit: &RequestContext, id: RecordId) -> Result<PageCon
         about: vec![
             Fact::new(common.record, Cell::link(&record, address_of(recall.record).unwrap_or_default())),
             Fact::new(common.date, language.time(recall.start_time)),
-            Fact::new(words.by, visit.colleague(&recall.author.to_string())),
+            Fact::new(words.by, context.colleague(&recall.author.to_string())),
             Fact::new(common.reason, Cell::from(&recall.reason).note(words.at_home)),
         ],
-        listings: vec![visit.listing(parties)],
+        listings: vec![context.listing(parties)],
         ..RecordPage::default()
     };
     let banners = marked.iter().map(|record| record.banner.as_str()).chain([recall.banner.as_str()]);

@@ -37,15 +37,16 @@ texts! { struct Words {
 } }
 
 /// By its own id, or by that of the record.
-pub(in crate::pages) async fn find(visit: &RequestContext, id: RecordId) -> Result<Option<ReceivedRecall>, Problem> {
-    let recalls = ReceivedRecall::list(visit.node(), usize::MAX).await?;
+pub(in crate::pages) async fn find(context: &RequestContext, id: RecordId) -> Result<Option<ReceivedRecall>, Problem> {
+    let recalls = ReceivedRecall::list(context.node(), usize::MAX).await?;
     Ok(recalls.into_iter().find(|recall| recall.id == id || recall.record == id))
 }
 
-pub(super) async fn show(visit: &RequestContext, id: RecordId) -> Result<PageContent, Problem> {
-    let (language, words, common) = (visit.language, Words::of(visit.language), record_page::Words::of(visit.language));
-    let recall = find(visit, id).await?.ok_or(Problem::Missing)?;
-    let (originator, is_operator) = (recall.originator.as_str(), visit.person.role == Role::Operator);
+pub(super) async fn show(context: &RequestContext, id: RecordId) -> Result<PageContent, Problem> {
+    let (language, words, common) =
+        (context.language, Words::of(context.language), record_page::Words::of(context.language));
+    let recall = find(context, id).await?.ok_or(Problem::Missing)?;
+    let (originator, is_operator) = (recall.originator.as_str(), context.person.role == Role::Operator);
     let delivered = recall.deliver_time.map_or_else(|| words.undelivered.to_owned(), |at| language.time(Some(at)));
     let mut page = RecordPage {
         lead: match recall.answer {
@@ -65,18 +66,18 @@ pub(super) async fn show(visit: &RequestContext, id: RecordId) -> Result<PageCon
     if is_operator && recall.answer == RecallAnswer::Retained {
         page.links.push(Cell::link(words.stop, format!("/records/{}/retain", recall.record)));
     }
-    page.links.extend(tick::offer(visit, Tick::PrintoutsDestroyed, recall.id.to_string()).await?);
-    page.links.extend(tick::offer(visit, Tick::CourtTold, recall.record.to_string()).await?);
+    page.links.extend(tick::offer(context, Tick::PrintoutsDestroyed, recall.id.to_string()).await?);
+    page.links.extend(tick::offer(context, Tick::CourtTold, recall.record.to_string()).await?);
     if is_operator && is_automatic(recall.answer) {
-        let reason = visit.field("because", words.why).rows(4).into();
+        let reason = context.field("because", words.why).rows(4).into();
         let sentence = fill(words.sentence, &[&language.to_state(originator)]);
         let confirm = Confirm::new(language, sentence, common.request_approval);
         page.note = words.only_if.into();
-        page.form = Some(CompleteForm::new(visit.form(), vec![reason], confirm));
+        page.form = Some(CompleteForm::new(context.form(), vec![reason], confirm));
     }
     let content = PageContent::new(fill(words.title, &[&language.the(originator)]), HighestMarking::default(), &page)?;
     let about = if recall.answer == RecallAnswer::Retained { recall.record } else { recall.id };
-    Box::pin(content.with_undecided(visit, about)).await
+    Box::pin(content.with_undecided(context, about)).await
 }
 
 /// Whether people have given no answer of their own.
@@ -98,15 +99,15 @@ pub(super) fn status(language: Language, answer: RecallAnswer) -> Cell {
     }
 }
 
-pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    let reason = visit.typed("because").to_owned();
+pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    let reason = context.typed("because").to_owned();
     if reason.is_empty() {
-        return Err(Problem::field("because", Words::of(visit.language).write));
+        return Err(Problem::field("because", Words::of(context.language).write));
     }
-    let recall = find(visit, visit.parsed_id("id")?).await?.ok_or(Problem::Missing)?.id;
-    let approval = ReceivedRecall::cannot_comply(visit.node(), recall, reason).await?;
+    let recall = find(context, context.parsed_id("id")?).await?.ok_or(Problem::Missing)?.id;
+    let approval = ReceivedRecall::cannot_comply(context.node(), recall, reason).await?;
     // There is no signed command for this.
-    Box::pin(signatures::deferred(visit, format!("/recalls/{recall}"), approval, |_| false)).await
+    Box::pin(signatures::deferred(context, format!("/recalls/{recall}"), approval, |_| false)).await
 }
 
 #[cfg(test)]

@@ -32,33 +32,34 @@ pub(super) fn title(language: Language) -> &'static str {
     Words::of(language).title
 }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words, common) = (visit.language, Words::of(visit.language), release::Words::of(visit.language));
-    let record = received(visit).await?;
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words, common) =
+        (context.language, Words::of(context.language), release::Words::of(context.language));
+    let record = received(context).await?;
     let items = vec![
-        visit.field("purpose", words.court).hint(words.court_hint).rows(2).into(),
-        last_day::field(visit, None).hint(words.until_hint).into(),
+        context.field("purpose", words.court).hint(words.court_hint).rows(2).into(),
+        last_day::field(context, None).hint(words.until_hint).into(),
     ];
     let sentence = fill(common.sentence, &[&language.to_state(record.originator.as_str())]);
     let confirm = Confirm::new(language, sentence, record_page::Words::of(language).request_approval);
-    let (about, form) = (terms(language, &record), Some(CompleteForm::new(visit.form(), items, confirm)));
+    let (about, form) = (terms(language, &record), Some(CompleteForm::new(context.form(), items, confirm)));
     RecordPage { lead: words.lead.to_owned(), about, form, ..RecordPage::default() }
-        .below(visit, words.title, &record)
+        .below(context, words.title, &record)
         .await
 }
 
-pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    if visit.typed("purpose").is_empty() {
-        return Err(Problem::field("purpose", Words::of(visit.language).no_court));
+pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    if context.typed("purpose").is_empty() {
+        return Err(Problem::field("purpose", Words::of(context.language).no_court));
     }
-    let until = last_day::typed_end(visit);
+    let until = last_day::typed_end(context);
     let new = NewReleaseRequest {
-        record: visit.parsed_id("id")?,
-        to: visit.person.member,
-        purpose: visit.typed("purpose").to_owned(),
+        record: context.parsed_id("id")?,
+        to: context.person.member,
+        purpose: context.typed("purpose").to_owned(),
         intended_use: Some(IntendedUse::Proceedings),
         until: until.map_err(|why| Problem::field(last_day::FIELD, why))?,
     };
-    let approval = OnwardRelease::request(visit.node(), new).await?;
-    Box::pin(signatures::deferred(visit, format!("/releases/{}", approval.resource), approval, |_| false)).await
+    let approval = OnwardRelease::request(context.node(), new).await?;
+    Box::pin(signatures::deferred(context, format!("/releases/{}", approval.resource), approval, |_| false)).await
 }

@@ -55,13 +55,13 @@ texts! { struct Words {
         "Signalez cette preuve à l’autorité qui détient le dossier {}, puis cochez la tâche.";
 } }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    if visit.person.role != Role::Operator {
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    if context.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
     let (language, words, common) =
-        (visit.language, Words::of(visit.language), erasure_residue::Words::of(visit.language));
-    let mut preview = ErasurePreview::get(visit.node(), visit.parsed_id("id")?).await?;
+        (context.language, Words::of(context.language), erasure_residue::Words::of(context.language));
+    let mut preview = ErasurePreview::get(context.node(), context.parsed_id("id")?).await?;
     let (id, silent) = (preview.record, preview.overrule(|_| true));
     preview.remains.retain(|remainder| remainder.code.as_ref().is_none_or(ErasureResidue::has_own_line));
     let about = [
@@ -74,9 +74,9 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
         words.erased.clone_into(&mut page.lead);
     } else {
         words.lead.clone_into(&mut page.lead);
-        caption = format!("{} ({id})", capitalised(&language.record_title(&Record::get(visit.node(), id).await?)));
+        caption = format!("{} ({id})", capitalised(&language.record_title(&Record::get(context.node(), id).await?)));
         if preview.obstacles.is_empty() {
-            page.form = Some(form(visit, &silent));
+            page.form = Some(form(context, &silent));
         } else {
             words.not_yet.clone_into(&mut page.warning);
         }
@@ -85,35 +85,35 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
 }
 
 /// `silent` are the parties that have not answered the recall.
-fn form(visit: &RequestContext, silent: &[MemberId]) -> CompleteForm {
+fn form(context: &RequestContext, silent: &[MemberId]) -> CompleteForm {
     let (language, words, common) =
-        (visit.language, Words::of(visit.language), erasure_residue::Words::of(visit.language));
-    let mut items = vec![visit.field("reason", common.reason).hint(words.reason_hint).rows(3).into()];
+        (context.language, Words::of(context.language), erasure_residue::Words::of(context.language));
+    let mut items = vec![context.field("reason", common.reason).hint(words.reason_hint).rows(3).into()];
     if !silent.is_empty() {
         let parties = silent.iter().map(|party| Choice::new(party.as_str(), language.member(party.as_str())));
         items.push(
-            visit.choices("overrule", common.overruled, parties.collect()).hint(words.overrule_hint).many().into(),
+            context.choices("overrule", common.overruled, parties.collect()).hint(words.overrule_hint).many().into(),
         );
     }
     let confirm = Confirm::new(language, words.sentence, record_page::Words::of(language).request_approval);
-    CompleteForm::new(visit.form(), items, confirm.warning())
+    CompleteForm::new(context.form(), items, confirm.warning())
 }
 
-pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    let (record, reason, words) = (for_operator(visit).await?, visit.typed("reason"), Words::of(visit.language));
+pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    let (record, reason, words) = (for_operator(context).await?, context.typed("reason"), Words::of(context.language));
     if reason.is_empty() {
         return Err(Problem::field("reason", words.no_reason));
     }
     if matches!(record.own_document(), Ok(Document::Proposal(it)) if Mention::is_named(&it.subject, reason)) {
         return Err(Problem::field("reason", words.has_name));
     }
-    let silent = ErasurePreview::get(visit.node(), record.id).await?.overrule(|_| true);
-    if !silent.iter().all(|party| visit.typed.all("overrule").any(|ticked| ticked == party.as_str())) {
+    let silent = ErasurePreview::get(context.node(), record.id).await?.overrule(|_| true);
+    if !silent.iter().all(|party| context.typed.all("overrule").any(|ticked| ticked == party.as_str())) {
         return Err(Problem::field("overrule", words.not_overruled));
     }
-    let approval = ErasurePreview::request(visit.node(), record.id, reason.to_owned(), &silent).await?;
+    let approval = ErasurePreview::request(context.node(), record.id, reason.to_owned(), &silent).await?;
     // The record's own page will be gone.
-    Box::pin(signatures::deferred(visit, format!("/approvals/{}", approval.id), approval, |_| false)).await
+    Box::pin(signatures::deferred(context, format!("/approvals/{}", approval.id), approval, |_| false)).await
 }
 
 pub(in crate::pages) fn remaining(language: Language, remainder: &Coded<ErasureResidue>) -> Cell {

@@ -23,27 +23,28 @@ texts! { pub(super) struct Words {
 } }
 
 /// Other kinds are requests and answers, which have their own addressees.
-pub(super) fn is_offered(visit: &RequestContext, record: &Record) -> bool {
-    record.originator == visit.person.member
+pub(super) fn is_offered(context: &RequestContext, record: &Record) -> bool {
+    record.originator == context.person.member
         && !record.is_withdrawn_or_recalled()
         && matches!(record.kind, RecordKind::Proposal | RecordKind::Evidence | RecordKind::Incident)
 }
 
-async fn own(visit: &RequestContext) -> Result<Record, Problem> {
-    Some(for_operator(visit).await?).filter(|record| is_offered(visit, record)).ok_or(Problem::Missing)
+async fn own(context: &RequestContext) -> Result<Record, Problem> {
+    Some(for_operator(context).await?).filter(|record| is_offered(context, record)).ok_or(Problem::Missing)
 }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let words = Words::of(visit.language);
-    let record = own(visit).await?;
-    let page = terms_page(visit, &record, words.lead.to_owned(), words.purpose_hint, words.sentence.to_owned()).await?;
-    page.below(visit, words.title, &record).await
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let words = Words::of(context.language);
+    let record = own(context).await?;
+    let page =
+        terms_page(context, &record, words.lead.to_owned(), words.purpose_hint, words.sentence.to_owned()).await?;
+    page.below(context, words.title, &record).await
 }
 
-pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    let record = own(visit).await?;
-    let NewReleaseRequest { to, purpose, intended_use, until, .. } = typed_terms(visit, record.id)?;
+pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    let record = own(context).await?;
+    let NewReleaseRequest { to, purpose, intended_use, until, .. } = typed_terms(context, record.id)?;
     let terms = ReleaseTerms { to: Some(to), purpose: Some(purpose), intended_use, until };
-    let approval = OnwardRelease::grant(visit.node(), record.id, terms).await?;
-    Box::pin(signatures::deferred(visit, page_of(&record), approval, |_| false)).await
+    let approval = OnwardRelease::grant(context.node(), record.id, terms).await?;
+    Box::pin(signatures::deferred(context, page_of(&record), approval, |_| false)).await
 }

@@ -23,18 +23,20 @@ texts! { struct Words {
     status: "See the status of the recall", "Voir le suivi du rappel";
 } }
 
-async fn own(visit: &RequestContext) -> Result<Record, Problem> {
-    Some(with_grants(visit).await?).filter(|record| record.originator == visit.person.member).ok_or(Problem::Missing)
+async fn own(context: &RequestContext) -> Result<Record, Problem> {
+    Some(with_grants(context).await?)
+        .filter(|record| record.originator == context.person.member)
+        .ok_or(Problem::Missing)
 }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let record = own(visit).await?;
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let record = own(context).await?;
     let page = if record.state == RecordState::Recalled {
         let links = vec![Cell::link(words.status, format!("/recalls/{}", record.id))];
         RecordPage { lead: words.recalled.to_owned(), links, ..RecordPage::default() }
     } else {
-        let reason = visit.field("reason", words.reason).hint(fill(words.reason_hint, &[&record.id.to_string()]));
+        let reason = context.field("reason", words.reason).hint(fill(words.reason_hint, &[&record.id.to_string()]));
         let confirm = Confirm::new(language, words.sentence, record_page::Words::of(language).request_approval);
         let readers = record.readers();
         let shared = readers.iter().map(|party| language.member(party.as_str()));
@@ -42,20 +44,20 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
             lead: words.lead.to_owned(),
             warning: if record.ballot.is_some() { words.tabled.to_owned() } else { String::new() },
             about: Fact::several(words.shared, shared).into_iter().collect(),
-            form: Some(CompleteForm::new(visit.form(), vec![reason.rows(3).into()], confirm)),
+            form: Some(CompleteForm::new(context.form(), vec![reason.rows(3).into()], confirm)),
             ..RecordPage::default()
         }
     };
     let cautions = [record.last_copies_ended(), record.grants.clone()].concat();
-    Ok(page.below(visit, words.title, &record).await?.warning_of(language, &cautions))
+    Ok(page.below(context, words.title, &record).await?.warning_of(language, &cautions))
 }
 
-pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    let (record, reason) = (own(visit).await?, visit.typed("reason"));
+pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    let (record, reason) = (own(context).await?, context.typed("reason"));
     if reason.is_empty() {
-        return Err(Problem::field("reason", Words::of(visit.language).no_reason));
+        return Err(Problem::field("reason", Words::of(context.language).no_reason));
     }
-    let approval = Recall::start(visit.node(), record.id, reason.to_owned()).await?;
+    let approval = Recall::start(context.node(), record.id, reason.to_owned()).await?;
     // There is no signed command for a recall.
-    Box::pin(signatures::deferred(visit, page_of(&record), approval, |_| false)).await
+    Box::pin(signatures::deferred(context, page_of(&record), approval, |_| false)).await
 }

@@ -31,33 +31,35 @@ texts! { pub(super) struct Words {
     sentence: "the request is sent {} once a second person in your ministry has approved it.", "la demande est transmise {} après l’approbation d’une seconde personne de votre ministère.";
 } }
 
-pub(super) async fn received(visit: &RequestContext) -> Result<Record, Problem> {
-    Some(for_operator(visit).await?).filter(|record| record.originator != visit.person.member).ok_or(Problem::Missing)
+pub(super) async fn received(context: &RequestContext) -> Result<Record, Problem> {
+    Some(for_operator(context).await?)
+        .filter(|record| record.originator != context.person.member)
+        .ok_or(Problem::Missing)
 }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let language = visit.language;
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let language = context.language;
     let words = Words::of(language);
-    let record = received(visit).await?;
+    let record = received(context).await?;
     let originator = record.originator.as_str();
     let to_originator = language.to_state(originator);
     let decider = if language == Language::French { to_originator.clone() } else { language.the(originator) };
     let sentence = fill(words.sentence, &[&to_originator]);
-    let page = terms_page(visit, &record, fill(words.lead, &[&decider]), words.purpose_hint, sentence).await?;
-    page.below(visit, words.title, &record).await
+    let page = terms_page(context, &record, fill(words.lead, &[&decider]), words.purpose_hint, sentence).await?;
+    page.below(context, words.title, &record).await
 }
 
 /// The form for the recipient and the terms of a release. `sentence` says what sending it does.
 pub(super) async fn terms_page(
-    visit: &RequestContext,
+    context: &RequestContext,
     record: &Record,
     lead: String,
     purpose_hint: &'static str,
     sentence: String,
 ) -> Result<RecordPage, Problem> {
-    let language = visit.language;
+    let language = context.language;
     let words = Words::of(language);
-    let mut parties = roster::others(visit).await?;
+    let mut parties = roster::others(context).await?;
     parties.retain(|party| *party != record.originator);
     if parties.is_empty() {
         return Ok(RecordPage { lead: words.nobody.to_owned(), ..RecordPage::default() });
@@ -70,29 +72,29 @@ pub(super) async fn terms_page(
         uses.map(|it| Choice::new(it.as_str(), capitalised(&language.term("use", it.as_str())))).collect();
     let use_hint = if uses.len() < IntendedUse::ALL.len() { words.never } else { "" };
     let items = vec![
-        Item::Select(visit.choices("to", words.to, parties)),
-        visit.field("purpose", words.purpose).hint(purpose_hint).rows(3).into(),
-        visit.choices("intended_use", words.used, uses).hint(use_hint).into(),
-        last_day::field(visit, None).into(),
+        Item::Select(context.choices("to", words.to, parties)),
+        context.field("purpose", words.purpose).hint(purpose_hint).rows(3).into(),
+        context.choices("intended_use", words.used, uses).hint(use_hint).into(),
+        last_day::field(context, None).into(),
     ];
     let confirm = Confirm::new(language, sentence, record_page::Words::of(language).request_approval);
-    Ok(RecordPage { lead, form: Some(CompleteForm::new(visit.form(), items, confirm)), ..RecordPage::default() })
+    Ok(RecordPage { lead, form: Some(CompleteForm::new(context.form(), items, confirm)), ..RecordPage::default() })
 }
 
-pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    let new = typed_terms(visit, received(visit).await?.id)?;
-    let approval = OnwardRelease::request(visit.node(), new).await?;
+pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    let new = typed_terms(context, received(context).await?.id)?;
+    let approval = OnwardRelease::request(context.node(), new).await?;
     // There is no signed command for sharing.
-    Box::pin(signatures::deferred(visit, format!("/releases/{}", approval.resource), approval, |_| false)).await
+    Box::pin(signatures::deferred(context, format!("/releases/{}", approval.resource), approval, |_| false)).await
 }
 
 /// Reads the form of [`terms_page`].
-pub(super) fn typed_terms(visit: &RequestContext, record: RecordId) -> Result<NewReleaseRequest, Problem> {
-    let words = Words::of(visit.language);
-    let to = visit.typed("to").parse().map_err(|_| words.no_to);
-    let purpose = Some(visit.typed("purpose")).filter(|text| !text.is_empty()).ok_or(words.no_purpose);
-    let intended_use = visit.typed("intended_use").parse().map_err(|_| words.no_use);
-    let until = last_day::typed_end(visit);
+pub(super) fn typed_terms(context: &RequestContext, record: RecordId) -> Result<NewReleaseRequest, Problem> {
+    let words = Words::of(context.language);
+    let to = context.typed("to").parse().map_err(|_| words.no_to);
+    let purpose = Some(context.typed("purpose")).filter(|text| !text.is_empty()).ok_or(words.no_purpose);
+    let intended_use = context.typed("intended_use").parse().map_err(|_| words.no_use);
+    let until = last_day::typed_end(context);
     let (Ok(to), Ok(purpose), Ok(intended_use), Ok(until)) = (to, purpose, intended_use, until) else {
         let errors = [
             ("to", to.err()),

@@ -27,26 +27,26 @@ texts! { struct Words {
     stop_sentence: "once a second person in your ministry has approved this, the copy is no longer protected. Whatever the originator has replaced, withdrawn or recalled is then destroyed permanently.", "après l’approbation d’une seconde personne de votre ministère, la copie n’est plus protégée. Ce que l’émetteur a remplacé, retiré ou rappelé est alors détruit définitivement.";
 } }
 
-async fn is_retained(visit: &RequestContext, record: RecordId) -> Result<bool, Problem> {
-    Ok(RetainedCopy::all(visit.node()).await?.iter().any(|copy| copy.record == record))
+async fn is_retained(context: &RequestContext, record: RecordId) -> Result<bool, Problem> {
+    Ok(RetainedCopy::all(context.node()).await?.iter().any(|copy| copy.record == record))
 }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    if visit.person.role != Role::Operator {
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    if context.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let id: RecordId = visit.parsed_id("id")?;
-    let (titles, recall) = (Titles::get(visit.node(), [id]).await?, received::find(visit, id).await?);
-    let is_held = id.originator() != visit.person.member && titles.of(id).is_some();
+    let (language, words) = (context.language, Words::of(context.language));
+    let id: RecordId = context.parsed_id("id")?;
+    let (titles, recall) = (Titles::get(context.node(), [id]).await?, received::find(context, id).await?);
+    let is_held = id.originator() != context.person.member && titles.of(id).is_some();
     let confirm = |sentence| Confirm::new(language, sentence, record_page::Words::of(language).request_approval);
-    let (title, lead, form) = if is_retained(visit, id).await? {
-        let form = CompleteForm::new(visit.form(), Vec::new(), confirm(words.stop_sentence));
+    let (title, lead, form) = if is_retained(context, id).await? {
+        let form = CompleteForm::new(context.form(), Vec::new(), confirm(words.stop_sentence));
         (words.stop_title, words.stop_lead, form.hidden("stop", "yes"))
     } else if is_held {
         let hint = fill(words.reason_hint, &[&language.to_state(id.originator().as_str())]);
-        let reason = visit.field("because", words.reason).hint(hint).rows(3);
-        (words.title, words.lead, CompleteForm::new(visit.form(), vec![reason.into()], confirm(words.sentence)))
+        let reason = context.field("because", words.reason).hint(hint).rows(3);
+        (words.title, words.lead, CompleteForm::new(context.form(), vec![reason.into()], confirm(words.sentence)))
     } else {
         return Err(Problem::Missing);
     };
@@ -54,17 +54,17 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
     let name = name_of(language, &titles, id);
     let above = recall.map(|recall| recall.id).or(is_held.then_some(id)).and_then(address_of);
     let content = PageContent::new(title, HighestMarking::of(titles.banners()), &page)?.caption(&name);
-    Box::pin(content.breadcrumbs(above.map(|to| (name, to)).into_iter().collect()).with_undecided(visit, id)).await
+    Box::pin(content.breadcrumbs(above.map(|to| (name, to)).into_iter().collect()).with_undecided(context, id)).await
 }
 
-pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    let id = visit.parsed_id("id")?;
-    let approval = match (visit.typed("stop"), visit.typed("because")) {
-        ("yes", _) => ReceivedRecall::stop_retaining_copy(visit.node(), id).await?,
+pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    let id = context.parsed_id("id")?;
+    let approval = match (context.typed("stop"), context.typed("because")) {
+        ("yes", _) => ReceivedRecall::stop_retaining_copy(context.node(), id).await?,
         // The node takes an empty reason as the end of the retention.
-        (_, "") => return Err(Problem::field("because", Words::of(visit.language).no_reason)),
-        (_, reason) => ReceivedRecall::retain_copy(visit.node(), id, reason.to_owned()).await?,
+        (_, "") => return Err(Problem::field("because", Words::of(context.language).no_reason)),
+        (_, reason) => ReceivedRecall::retain_copy(context.node(), id, reason.to_owned()).await?,
     };
     // There is no signed command for this.
-    Box::pin(signatures::deferred(visit, visit.path.clone(), approval, |_| false)).await
+    Box::pin(signatures::deferred(context, context.path.clone(), approval, |_| false)).await
 }

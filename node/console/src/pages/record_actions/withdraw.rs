@@ -30,15 +30,15 @@ texts! { struct Words {
     done: "The record has been withdrawn.", "Le document a été retiré.";
 } }
 
-async fn own(visit: &RequestContext) -> Result<Record, Problem> {
-    let record = with_grants(visit).await?;
+async fn own(context: &RequestContext) -> Result<Record, Problem> {
+    let record = with_grants(context).await?;
     let is_decision = matches!(record.kind, RecordKind::Grant | RecordKind::Recall);
-    if record.originator == visit.person.member && !is_decision { Ok(record) } else { Err(Problem::Missing) }
+    if record.originator == context.person.member && !is_decision { Ok(record) } else { Err(Problem::Missing) }
 }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let record = own(visit).await?;
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let record = own(context).await?;
     let recall = Cell::link(words.recall, format!("/records/{}/recall", record.id));
     let not_possible =
         |why: &str, link| RecordPage { lead: why.to_owned(), links: vec![link], ..RecordPage::default() };
@@ -58,26 +58,26 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
                 note: words.or_recall.to_owned(),
                 links: vec![recall],
                 form: Some(
-                    CompleteForm::new(visit.form(), Vec::new(), confirm).hidden("etag", record.etag.to_string()),
+                    CompleteForm::new(context.form(), Vec::new(), confirm).hidden("etag", record.etag.to_string()),
                 ),
                 ..RecordPage::default()
             }
         }
     };
     let cautions = [record.last_copies_ended(), record.grants.clone()].concat();
-    Ok(page.below(visit, words.title, &record).await?.warning_of(language, &cautions))
+    Ok(page.below(context, words.title, &record).await?.warning_of(language, &cautions))
 }
 
-pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    let record = own(visit).await?;
+pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    let record = own(context).await?;
     let (id, to) = (record.id, page_of(&record));
-    let etag = visit.typed("etag").parse().map_err(|_| Problem::Missing)?;
-    match Record::withdraw(visit.node(), id, etag).await? {
-        RecordChange::Done(_) => Ok(Done::new(to, Words::of(visit.language).done)),
+    let etag = context.typed("etag").parse().map_err(|_| Problem::Missing)?;
+    match Record::withdraw(context.node(), id, etag).await? {
+        RecordChange::Done(_) => Ok(Done::new(to, Words::of(context.language).done)),
         // It was tabled after the form was opened.
         RecordChange::Pending(approval) => {
-            let is_asked = |command: &_| approval.withdraws(visit.node(), command, id);
-            Box::pin(signatures::deferred(visit, to, (*approval).clone(), is_asked)).await
+            let is_asked = |command: &_| approval.withdraws(context.node(), command, id);
+            Box::pin(signatures::deferred(context, to, (*approval).clone(), is_asked)).await
         }
     }
 }

@@ -46,29 +46,29 @@ texts! { pub(super) struct Words {
 } }
 
 /// The id is that of the request or of its answer.
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let id: RecordId = visit.parsed_id("id")?;
-    let releases = Box::pin(Releases::get(visit, |it| it.request == Some(id) || it.grant == Some(id))).await?;
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let id: RecordId = context.parsed_id("id")?;
+    let releases = Box::pin(Releases::get(context, |it| it.request == Some(id) || it.grant == Some(id))).await?;
     let release = releases.all.first().ok_or(Problem::Missing)?;
-    let (status, is_own_record) = (releases.status(release), release.record.originator() == visit.person.member);
+    let (status, is_own_record) = (releases.status(release), release.record.originator() == context.person.member);
     let is_consent = release.to == release.requested_by;
     let mut page = RecordPage {
         lead: status.explanation(language),
-        warning: Box::pin(unseen_decision(visit, release, status)).await?,
-        about: about(visit, &releases, release),
+        warning: Box::pin(unseen_decision(context, release, status)).await?,
+        about: about(context, &releases, release),
         ..RecordPage::default()
     };
     match status {
-        _ if visit.person.role != Role::Operator => {}
+        _ if context.person.role != Role::Operator => {}
         Status::ToAnswer => {
             // Only the record itself says whether it may be used in court.
-            let handling = Record::get(visit.node(), release.record).await?.marking().map(|marking| marking.handling);
+            let handling = Record::get(context.node(), release.record).await?.marking().map(|marking| marking.handling);
             page.about.extend(handling.map(|handling| {
                 let tone = if handling == Handling::Never { Tone::Alarm } else { Tone::Neutral };
                 Fact::new(words.marking, Cell::tag(language.term("handling", handling.as_str()), tone))
             }));
-            page.form = Some(form(visit, release));
+            page.form = Some(form(context, release));
         }
         Status::Sent | Status::Blocked | Status::Undelivered(..) | Status::HeldBack => {
             page.links.push(Cell::link(words.withdraw, format!("/records/{id}/withdraw")));
@@ -91,29 +91,29 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
     if status != Status::AwaitingApproval {
         return Ok(content);
     }
-    Box::pin(content.with_undecided(visit, if is_own_record { release.record } else { id })).await
+    Box::pin(content.with_undecided(context, if is_own_record { release.record } else { id })).await
 }
 
 /// Says that the partner that asked cannot see this ministry's decision. Empty if it can.
-async fn unseen_decision(visit: &RequestContext, release: &OnwardRelease, status: Status) -> Result<String, Problem> {
+async fn unseen_decision(context: &RequestContext, release: &OnwardRelease, status: Status) -> Result<String, Problem> {
     let is_decided = matches!(status, Status::Granted | Status::GrantedAsLead | Status::Refused);
-    let Some(grant) = release.grant.filter(|grant| is_decided && grant.originator() == visit.person.member) else {
+    let Some(grant) = release.grant.filter(|grant| is_decided && grant.originator() == context.person.member) else {
         return Ok(String::new());
     };
     let filter = RecordFilter { id_prefix: grant.to_string(), ..RecordFilter::of_kind(RecordKind::Grant) };
-    let (found, _) = Record::list(visit.node(), &filter, 1).await?;
+    let (found, _) = Record::list(context.node(), &filter, 1).await?;
     let unseen = found.iter().flat_map(|grant| &grant.all_shares).find(|it| it.sees_nothing && !it.is_held_back);
     let Some(share) = unseen else { return Ok(String::new()) };
     Ok(match share.cause {
         None | Some(NoAccess::Policy) => {
-            fill(Words::of(visit.language).unseen, &[&visit.language.the(share.party.as_str())])
+            fill(Words::of(context.language).unseen, &[&context.language.the(share.party.as_str())])
         }
-        Some(cause) => visit.language.not_sent_to(share.party, cause),
+        Some(cause) => context.language.not_sent_to(share.party, cause),
     })
 }
 
-fn about(visit: &RequestContext, releases: &Releases, release: &OnwardRelease) -> Vec<Fact> {
-    let (language, words) = (visit.language, Words::of(visit.language));
+fn about(context: &RequestContext, releases: &Releases, release: &OnwardRelease) -> Vec<Fact> {
+    let (language, words) = (context.language, Words::of(context.language));
     let address = address_of(release.record).filter(|_| releases.is_held(release.record)).unwrap_or_default();
     let record = Cell::link(name_of(language, &releases.titles, release.record), address);
     let used = release.intended_use.map_or_else(|| words.not_named.to_owned(), |it| language.term("use", it.as_str()));
@@ -130,39 +130,39 @@ fn about(visit: &RequestContext, releases: &Releases, release: &OnwardRelease) -
     about
 }
 
-fn form(visit: &RequestContext, release: &OnwardRelease) -> CompleteForm {
-    let (language, words) = (visit.language, Words::of(visit.language));
+fn form(context: &RequestContext, release: &OnwardRelease) -> CompleteForm {
+    let (language, words) = (context.language, Words::of(context.language));
     let uses = IntendedUse::ALL.map(|it| {
         let choice = Choice::new(it.as_str(), capitalised(&language.term("use", it.as_str())));
         if release.intended_use == Some(it) { choice.chosen() } else { choice }
     });
     let hint = fill(words.reason_hint, &[&language.to_state(release.requested_by.as_str())]);
     let items = vec![
-        visit.choices("grant", words.answer, vec![Choice::new("yes", words.yes), Choice::new("no", words.no)]).into(),
-        visit.choices("intended_use", words.which_use, uses.into()).into(),
-        visit.field("purpose", words.reason).hint(hint).rows(3).into(),
+        context.choices("grant", words.answer, vec![Choice::new("yes", words.yes), Choice::new("no", words.no)]).into(),
+        context.choices("intended_use", words.which_use, uses.into()).into(),
+        context.field("purpose", words.reason).hint(hint).rows(3).into(),
     ];
     let confirm = Confirm::new(language, words.sentence, record_page::Words::of(language).request_approval);
-    CompleteForm::new(visit.form(), items, confirm)
+    CompleteForm::new(context.form(), items, confirm)
 }
 
-pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    let words = Words::of(visit.language);
-    let (request, reason): (RecordId, _) = (visit.parsed_id("id")?, visit.typed("purpose"));
-    let approval = match visit.typed("grant") {
+pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    let words = Words::of(context.language);
+    let (request, reason): (RecordId, _) = (context.parsed_id("id")?, context.typed("purpose"));
+    let approval = match context.typed("grant") {
         "yes" => {
-            let named = Some(visit.typed("intended_use")).filter(|named| !named.is_empty());
+            let named = Some(context.typed("intended_use")).filter(|named| !named.is_empty());
             let intended_use =
                 named.map(str::parse).transpose().map_err(|_| Problem::field("intended_use", words.choose_use))?;
             // The other terms are those of the request.
-            OnwardRelease::grant(visit.node(), request, ReleaseTerms { intended_use, ..Default::default() }).await?
+            OnwardRelease::grant(context.node(), request, ReleaseTerms { intended_use, ..Default::default() }).await?
         }
         "no" if reason.is_empty() => return Err(Problem::field("purpose", words.write)),
-        "no" => OnwardRelease::refuse(visit.node(), request, reason.to_owned()).await?,
+        "no" => OnwardRelease::refuse(context.node(), request, reason.to_owned()).await?,
         _ => return Err(Problem::field("grant", words.choose)),
     };
     // There is no signed command for sharing.
-    Box::pin(signatures::deferred(visit, format!("/releases/{request}"), approval, |_| false)).await
+    Box::pin(signatures::deferred(context, format!("/releases/{request}"), approval, |_| false)).await
 }
 
 #[cfg(test)]

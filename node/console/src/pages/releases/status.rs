@@ -117,10 +117,10 @@ pub(super) struct Releases {
 
 impl Releases {
     pub(super) async fn get(
-        visit: &RequestContext,
+        context: &RequestContext,
         is_wanted: impl Fn(&OnwardRelease) -> bool + Send,
     ) -> Result<Self, Problem> {
-        let (node, member) = (visit.node(), visit.person.member);
+        let (node, member) = (context.node(), context.person.member);
         let mut all = OnwardRelease::all(node).await?;
         all.retain(is_wanted);
         let ids: Vec<RecordId> = all.iter().flat_map(|it| [Some(it.record), it.request, it.grant]).flatten().collect();

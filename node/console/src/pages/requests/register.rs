@@ -29,44 +29,44 @@ texts! { struct Words {
     registered: "The request has been registered and awaits your ministry’s reply.", "La demande a été enregistrée et attend la réponse de votre ministère.";
 } }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    if visit.person.role != Role::Operator {
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    if context.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
-    let entry = Entry::get(visit.node(), &visit.parsed_id("id")?).await?;
-    let (intro, sentence) = if entry.proposer == visit.person.member {
+    let entry = Entry::get(context.node(), &context.parsed_id("id")?).await?;
+    let (intro, sentence) = if entry.proposer == context.person.member {
         (words.intro_own.to_owned(), words.sentence_own)
     } else {
         (fill(words.intro, &[&language.the(entry.proposer.as_str())]), words.sentence)
     };
     let items = vec![
-        visit.field("received", words.received).hint(words.day_hint).into(),
-        visit.field("due", words.due).hint(words.day_hint).into(),
-        visit.field("from", words.from).hint(words.from_hint).rows(2).into(),
-        visit.field("note", words.note).hint(words.note_hint).rows(4).into(),
+        context.field("received", words.received).hint(words.day_hint).into(),
+        context.field("due", words.due).hint(words.day_hint).into(),
+        context.field("from", words.from).hint(words.from_hint).rows(2).into(),
+        context.field("note", words.note).hint(words.note_hint).rows(4).into(),
     ];
     let page =
-        FormPage { intro, ask: CompleteForm::new(visit.form(), items, Confirm::new(language, sentence, words.send)) };
+        FormPage { intro, ask: CompleteForm::new(context.form(), items, Confirm::new(language, sentence, words.send)) };
     let name = if entry.subject.is_empty() { entry.id.to_string() } else { entry.subject.clone() };
     Ok(PageContent::new(fill(words.title, &[&name]), HighestMarking::default(), &page)?
         .breadcrumbs(breadcrumbs(language, &entry)))
 }
 
-pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    let day = |name: &str| visit.language.read_day(visit.typed(name)).map_err(|why| Problem::field(name, why));
+pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    let day = |name: &str| context.language.read_day(context.typed(name)).map_err(|why| Problem::field(name, why));
     let new = NewDelistingRequest {
-        entry: visit.parsed_id("id")?,
+        entry: context.parsed_id("id")?,
         received: day("received")?,
         due: day("due")?,
-        from: visit.typed("from").to_owned(),
-        note: visit.typed("note").to_owned(),
+        from: context.typed("from").to_owned(),
+        note: context.typed("note").to_owned(),
     };
-    let answer = DelistingRequest::register(visit.node(), new).await?;
+    let answer = DelistingRequest::register(context.node(), new).await?;
     let to = format!("/requests/{}", answer.id);
     match answer.pending {
         // There is no signed command for this.
-        Some(pending) => signatures::deferred(visit, to, pending.approval, |_| false).await,
-        None => Ok(Done::new(to, Words::of(visit.language).registered)),
+        Some(pending) => signatures::deferred(context, to, pending.approval, |_| false).await,
+        None => Ok(Done::new(to, Words::of(context.language).registered)),
     }
 }

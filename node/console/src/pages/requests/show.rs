@@ -67,40 +67,40 @@ struct Answer {
     delist: Cell,
 }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let request = request_of(visit).await?;
-    let can_answer = visit.person.role == Role::Operator && is_to_answer(visit, &request);
-    let sentence = if request.member == visit.person.member {
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let request = request_of(context).await?;
+    let can_answer = context.person.role == Role::Operator && is_to_answer(context, &request);
+    let sentence = if request.member == context.person.member {
         words.sentence_here.to_owned()
     } else {
         fill(words.sentence, &[&language.to_state(request.member.as_str())])
     };
-    let reason = visit.field("because", words.why).hint(words.why_hint).rows(4).into();
+    let reason = context.field("because", words.why).hint(words.why_hint).rows(4).into();
     let answer = can_answer.then(|| Answer {
-        refuse: CompleteForm::new(visit.form(), vec![reason], Confirm::new(language, sentence, words.send)),
+        refuse: CompleteForm::new(context.form(), vec![reason], Confirm::new(language, sentence, words.send)),
         delist: Cell::button(words.delist_link, format!("/list/{}/delist", request.entry)),
     });
     let one = std::slice::from_ref(&request);
-    let (names, not_sent) = futures::try_join!(Names::get(visit, one), NotSent::of(visit, one))?;
-    let (is_own, not_sent) = (request.member == visit.person.member, not_sent.get(&request.id).copied());
+    let (names, not_sent) = futures::try_join!(Names::get(context, one), NotSent::of(context, one))?;
+    let (is_own, not_sent) = (request.member == context.person.member, not_sent.get(&request.id).copied());
     let is_settled =
         matches!(request.state, DelistingState::Refused | DelistingState::LeftList) || request.has_left_list;
     let settled = if is_own && is_settled { words.inform } else { "" };
-    let is_to_send = is_to_send(visit, &request).await?;
+    let is_to_send = is_to_send(context, &request).await?;
     let next = not_sent
         .map_or_else(|| (if is_to_send { words.unsent } else { settled }).to_owned(), |why| why.in_words(language));
-    let withdraw = (visit.person.role == Role::Operator && is_to_send)
+    let withdraw = (context.person.role == Role::Operator && is_to_send)
         .then(|| Cell::button(words.withdraw, format!("/records/{}/withdraw", request.id)));
     let forward = is_to_send.then(|| {
         let sentence = fill(words.forward_sentence, &[&language.to_state(request.proposer.as_str())]);
-        CompleteForm::new(visit.form(), Vec::new(), Confirm::new(language, sentence, words.forward))
+        CompleteForm::new(context.form(), Vec::new(), Confirm::new(language, sentence, words.forward))
     });
     let told = match is_own && is_settled {
-        true => tick::offer(visit, Tick::ApplicantTold, request.id.to_string()).await?,
+        true => tick::offer(context, Tick::ApplicantTold, request.id.to_string()).await?,
         false => None,
     };
-    let page = RequestPage { words, about: facts(visit, &request), next, button: withdraw.or(told), answer, forward };
+    let page = RequestPage { words, about: facts(context, &request), next, button: withdraw.or(told), answer, forward };
     PageContent::new(
         fill(words.title, &[&names.of(&request.entry)]),
         HighestMarking::of([request.banner.as_str()]),
@@ -108,22 +108,22 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
     )?
     .breadcrumbs(vec![(words::Words::of(language).title.to_owned(), "/requests".to_owned())])
     .status(status_cell(language, &request).note(""))
-    .with_undecided(visit, request.id)
+    .with_undecided(context, request.id)
     .await
 }
 
 /// Whether sending the request is this person's task.
-async fn is_to_send(visit: &RequestContext, request: &DelistingRequest) -> Result<bool, Problem> {
+async fn is_to_send(context: &RequestContext, request: &DelistingRequest) -> Result<bool, Problem> {
     if request.state != DelistingState::NotSent {
         return Ok(false);
     }
     let kind = TaskKind::SendDelisting { request: request.id, entry: request.entry.clone(), to: request.proposer };
     let filter = TaskFilter { kind: kind.word(), about: vec![request.id.to_string()], ..TaskFilter::default() };
-    Ok(!Tasks::list(visit.node(), &filter, 1, "").await?.tasks.is_empty())
+    Ok(!Tasks::list(context.node(), &filter, 1, "").await?.tasks.is_empty())
 }
 
-pub(in crate::pages) fn facts(visit: &RequestContext, request: &DelistingRequest) -> Vec<Fact> {
-    let (language, words) = (visit.language, Words::of(visit.language));
+pub(in crate::pages) fn facts(context: &RequestContext, request: &DelistingRequest) -> Vec<Fact> {
+    let (language, words) = (context.language, Words::of(context.language));
     let text = |label: &str, text: &str| (!text.is_empty()).then(|| Fact::new(label, text));
     let from = (!request.from.is_empty()).then(|| Cell::from(request.from.as_str()).note(words.from_note));
     let ballot = request.ballot.map(|ballot| Cell::link(words.see_ballot, format!("/ballots/{ballot}")));
@@ -142,24 +142,24 @@ pub(in crate::pages) fn facts(visit: &RequestContext, request: &DelistingRequest
     facts.into_iter().flatten().collect()
 }
 
-pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    let words = Words::of(visit.language);
-    let DelistingRequest { id, proposer, state, .. } = request_of(visit).await?;
+pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    let words = Words::of(context.language);
+    let DelistingRequest { id, proposer, state, .. } = request_of(context).await?;
     let to = format!("/requests/{id}");
     if state == DelistingState::NotSent {
-        let approval = ShareRequest::one(id, None, vec![proposer]).send(visit.node()).await?;
-        return signatures::deferred(visit, to, approval, |_| false).await;
+        let approval = ShareRequest::one(id, None, vec![proposer]).send(context.node()).await?;
+        return signatures::deferred(context, to, approval, |_| false).await;
     }
-    match DelistingRequest::refuse(visit.node(), id, visit.typed("because").to_owned()).await?.pending {
+    match DelistingRequest::refuse(context.node(), id, context.typed("because").to_owned()).await?.pending {
         // There is no signed command for this.
-        Some(pending) => signatures::deferred(visit, to, pending.approval, |_| false).await,
+        Some(pending) => signatures::deferred(context, to, pending.approval, |_| false).await,
         None => Ok(Done::new(to, words.refused)),
     }
 }
 
 /// The request in the address.
-async fn request_of(visit: &RequestContext) -> Result<DelistingRequest, Problem> {
-    let id: RecordId = visit.parsed_id("id")?;
-    let found = DelistingRequest::all(visit.node()).await?.into_iter().find(|request| request.id == id);
+async fn request_of(context: &RequestContext) -> Result<DelistingRequest, Problem> {
+    let id: RecordId = context.parsed_id("id")?;
+    let found = DelistingRequest::all(context.node()).await?.into_iter().find(|request| request.id == id);
     found.ok_or(Problem::Missing)
 }

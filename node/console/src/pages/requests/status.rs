@@ -25,7 +25,7 @@ pub(in crate::pages) struct NotSent {
 impl NotSent {
     /// Has only the requests that were approved and are not sent, or whose refusal is. No record is opened.
     pub(super) async fn of(
-        visit: &RequestContext,
+        context: &RequestContext,
         requests: &[DelistingRequest],
     ) -> Result<BTreeMap<RecordId, Self>, Problem> {
         let addressee = |request: &DelistingRequest| {
@@ -33,7 +33,8 @@ impl NotSent {
                 return Some((request.id, request.proposer));
             }
             // To the node, a request is unanswered until the state that registered it can see the refusal.
-            (is_to_answer(visit, request) && request.member != request.proposer).then_some((request.id, request.member))
+            (is_to_answer(context, request) && request.member != request.proposer)
+                .then_some((request.id, request.member))
         };
         let addressees: BTreeMap<_, _> = requests.iter().filter_map(addressee).collect();
         if addressees.is_empty() {
@@ -41,7 +42,7 @@ impl NotSent {
         }
         // A record that no partner can see counts as a draft.
         let filter = RecordFilter { state: Some(RecordState::Draft), ..RecordFilter::of_kind(RecordKind::Opinion) };
-        let (records, _) = Record::list(visit.node(), &filter, usize::MAX).await?;
+        let (records, _) = Record::list(context.node(), &filter, usize::MAX).await?;
         let why = |record: &Record| {
             let (request, is_refusal) = match &record.title.code {
                 Some(Title::DelistingRefusal { request }) => (*request, true),
@@ -70,10 +71,10 @@ impl NotSent {
 pub(super) struct Names(BTreeMap<EntryId, String>);
 
 impl Names {
-    pub(super) async fn get(visit: &RequestContext, requests: &[DelistingRequest]) -> Result<Self, Problem> {
+    pub(super) async fn get(context: &RequestContext, requests: &[DelistingRequest]) -> Result<Self, Problem> {
         let ids: BTreeSet<&EntryId> = requests.iter().map(|request| &request.entry).collect();
         let ids: Vec<EntryId> = ids.into_iter().cloned().collect();
-        let entries = Entry::several(visit.node(), &ids).await?;
+        let entries = Entry::several(context.node(), &ids).await?;
         Ok(Self(entries.into_iter().map(|entry| (entry.id, entry.subject)).collect()))
     }
 
@@ -84,8 +85,8 @@ impl Names {
     }
 }
 
-pub(super) fn is_to_answer(visit: &RequestContext, request: &DelistingRequest) -> bool {
-    request.state == DelistingState::Waiting && request.proposer == visit.person.member
+pub(super) fn is_to_answer(context: &RequestContext, request: &DelistingRequest) -> bool {
+    request.state == DelistingState::Waiting && request.proposer == context.person.member
 }
 
 /// The day by which a request must be answered.

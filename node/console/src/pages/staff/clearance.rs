@@ -33,16 +33,16 @@ fn joined(compartments: &BTreeSet<Compartment>) -> String {
     compartments.iter().map(Compartment::as_str).collect::<Vec<_>>().join(", ")
 }
 
-pub(super) fn fields(visit: &RequestContext, now: Tier, compartments: &BTreeSet<Compartment>) -> [Item; 2] {
-    let words = Words::of(visit.language);
-    let highest = visit.node().row().ceiling.max(now);
+pub(super) fn fields(context: &RequestContext, now: Tier, compartments: &BTreeSet<Compartment>) -> [Item; 2] {
+    let words = Words::of(context.language);
+    let highest = context.node().row().ceiling.max(now);
     let tiers = Tier::ALL.into_iter().filter(|tier| *tier <= highest).map(|tier| {
-        let choice = Choice::new(tier.as_str(), visit.language.term("tier", tier.as_str()));
+        let choice = Choice::new(tier.as_str(), context.language.term("tier", tier.as_str()));
         if tier == now { choice.chosen() } else { choice }
     });
     [
-        visit.choices("tier", words.tier, tiers.collect()).into(),
-        visit
+        context.choices("tier", words.tier, tiers.collect()).into(),
+        context
             .field("compartments", words.compartments)
             .hint(words.compartments_hint)
             .value(joined(compartments))
@@ -50,10 +50,10 @@ pub(super) fn fields(visit: &RequestContext, now: Tier, compartments: &BTreeSet<
     ]
 }
 
-pub(super) fn read(visit: &RequestContext) -> Result<Clearance, Problem> {
-    let words = Words::of(visit.language);
-    let tier = visit.typed("tier").parse().map_err(|_| Problem::field("tier", words.no_tier))?;
-    let names = visit.typed("compartments").split(',').map(str::trim).filter(|name| !name.is_empty());
+pub(super) fn read(context: &RequestContext) -> Result<Clearance, Problem> {
+    let words = Words::of(context.language);
+    let tier = context.typed("tier").parse().map_err(|_| Problem::field("tier", words.no_tier))?;
+    let names = context.typed("compartments").split(',').map(str::trim).filter(|name| !name.is_empty());
     let compartments: Result<_, _> = names.map(|name| name.to_ascii_uppercase().parse::<Compartment>()).collect();
     Ok(Clearance {
         tier,
@@ -61,14 +61,14 @@ pub(super) fn read(visit: &RequestContext) -> Result<Clearance, Problem> {
     })
 }
 
-pub(super) async fn show_default(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (words, table) = (Words::of(visit.language), StaffTable::get(visit).await?);
-    let items = fields(visit, table.people.default.tier, &table.people.default.compartments);
-    let page = FormPage { intro: words.intro.to_owned(), ask: table.form(visit, items.into()) };
+pub(super) async fn show_default(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (words, table) = (Words::of(context.language), StaffTable::get(context).await?);
+    let items = fields(context, table.people.default.tier, &table.people.default.compartments);
+    let page = FormPage { intro: words.intro.to_owned(), ask: table.form(context, items.into()) };
     PageContent::new(words.title, HighestMarking::default(), &page)
 }
 
-pub(super) async fn send_default(visit: &RequestContext) -> Result<Done, Problem> {
-    let table = StaffTable::get(visit).await?;
-    table.request(visit, &People { default: read(visit)?, ..table.people.clone() }, visit.path.clone()).await
+pub(super) async fn send_default(context: &RequestContext) -> Result<Done, Problem> {
+    let table = StaffTable::get(context).await?;
+    table.request(context, &People { default: read(context)?, ..table.people.clone() }, context.path.clone()).await
 }

@@ -33,54 +33,54 @@ texts! { struct Words {
     remove_note: "A comity certificate in this name stays valid, with the default clearance, until your administrator revokes it.", "Un certificat comity établi à ce nom reste valable, avec l’habilitation par défaut, tant que votre administrateur ne l’a pas révoqué.";
 } }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let words = Words::of(visit.language);
-    let table = StaffTable::get(visit).await?;
-    let name = if visit.typed.is_empty() { visit.query_value("name") } else { visit.typed(EXISTING) };
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let words = Words::of(context.language);
+    let table = StaffTable::get(context).await?;
+    let name = if context.typed.is_empty() { context.query_value("name") } else { context.typed(EXISTING) };
     let name = if table.people.people.contains_key(name) { name } else { "" };
     let person = table.people.row(name);
     let mut items: Vec<Item> = Vec::new();
     if name.is_empty() {
-        items.push(visit.field("name", words.name).hint(words.name_hint).into());
+        items.push(context.field("name", words.name).hint(words.name_hint).into());
     }
-    let display_name = visit.field("display_name", words.display_name).hint(words.display_name_hint);
+    let display_name = context.field("display_name", words.display_name).hint(words.display_name_hint);
     items.push(display_name.value(person.display_name.clone().unwrap_or_default()).into());
-    items.extend(clearance::fields(visit, person.tier, &person.compartments));
+    items.extend(clearance::fields(context, person.tier, &person.compartments));
     let titles = Choice::new("yes", words.titles);
     let titles = if person.sees_titles { titles.chosen() } else { titles };
-    items.push(visit.choices("sees_titles", words.rights, vec![titles]).many().into());
+    items.push(context.choices("sees_titles", words.rights, vec![titles]).many().into());
     if !name.is_empty() {
         let choice = Choice::new("yes", words.remove_choice).note(words.remove_note);
-        items.push(visit.choices("remove", words.remove, vec![choice]).many().into());
+        items.push(context.choices("remove", words.remove, vec![choice]).many().into());
     }
     let title = if name.is_empty() { words.add.to_owned() } else { fill(words.change, &[name]) };
-    let page = FormPage { intro: words.intro.to_owned(), ask: table.form(visit, items).hidden(EXISTING, name) };
+    let page = FormPage { intro: words.intro.to_owned(), ask: table.form(context, items).hidden(EXISTING, name) };
     PageContent::new(title, HighestMarking::default(), &page)
 }
 
-pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    let words = Words::of(visit.language);
-    let table = StaffTable::get(visit).await?;
+pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    let words = Words::of(context.language);
+    let table = StaffTable::get(context).await?;
     let mut people = table.people.clone();
-    let name = match visit.typed(EXISTING) {
-        "" => visit.typed("name").to_ascii_lowercase(),
+    let name = match context.typed(EXISTING) {
+        "" => context.typed("name").to_ascii_lowercase(),
         name => name.to_owned(),
     };
-    if SpiffeId::new(visit.node().caller().trust_domain().clone(), Role::Operator, &name).is_err() {
+    if SpiffeId::new(context.node().caller().trust_domain().clone(), Role::Operator, &name).is_err() {
         return Err(Problem::field("name", words.no_name));
     }
     let before = people.people.remove(&name);
-    if before.is_some() && visit.typed(EXISTING).is_empty() {
+    if before.is_some() && context.typed(EXISTING).is_empty() {
         return Err(Problem::field("name", words.taken));
     }
-    if visit.typed("remove").is_empty() {
-        people.people.insert(name, read(visit)?);
+    if context.typed("remove").is_empty() {
+        people.people.insert(name, read(context)?);
     }
-    table.request(visit, &people, address(&visit.path, [("name", visit.typed(EXISTING))])).await
+    table.request(context, &people, address(&context.path, [("name", context.typed(EXISTING))])).await
 }
 
-fn read(visit: &RequestContext) -> Result<Person, Problem> {
-    let Clearance { tier, compartments } = clearance::read(visit)?;
-    let display_name = Some(visit.typed("display_name").to_owned()).filter(|name| !name.is_empty());
-    Ok(Person { tier, compartments, display_name, sees_titles: !visit.typed("sees_titles").is_empty() })
+fn read(context: &RequestContext) -> Result<Person, Problem> {
+    let Clearance { tier, compartments } = clearance::read(context)?;
+    let display_name = Some(context.typed("display_name").to_owned()).filter(|name| !name.is_empty());
+    Ok(Person { tier, compartments, display_name, sees_titles: !context.typed("sees_titles").is_empty() })
 }

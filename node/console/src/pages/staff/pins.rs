@@ -60,12 +60,13 @@ struct Keys {
     form: Option<CompleteForm>,
 }
 
-pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let found = PinnedKeys::get(visit.node()).await?;
+pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let found = PinnedKeys::get(context.node()).await?;
     let colleague =
-        |label, who: &Option<SpiffeId>| Fact::several(label, who.iter().map(|who| visit.colleague(&who.to_string())));
-    let restricted = |to| Fact::several(label(words, to), found.pins.names(to).iter().map(|it| visit.display_name(it)));
+        |label, who: &Option<SpiffeId>| Fact::several(label, who.iter().map(|who| context.colleague(&who.to_string())));
+    let restricted =
+        |to| Fact::several(label(words, to), found.pins.names(to).iter().map(|it| context.display_name(it)));
     let facts = [
         Some(Fact::new(words.pinning, if found.pins.enforced { words.on } else { words.off })),
         restricted(Restriction::Imports),
@@ -76,11 +77,15 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
         colleague(words.approver, &found.approver),
     ];
     let rows = found.pins.pins().map(|(name, role, key)| {
-        vec![Cell::from(visit.display_name(name)), language.role(role).into(), grouped_digits(&key.to_string()).into()]
+        vec![
+            Cell::from(context.display_name(name)),
+            language.role(role).into(),
+            grouped_digits(&key.to_string()).into(),
+        ]
     });
-    let form = (visit.person.role == Role::Auditor && found.unconfirmed_time.is_some()).then(|| {
+    let form = (context.person.role == Role::Auditor && found.unconfirmed_time.is_some()).then(|| {
         let confirm = Confirm::new(language, words.sentence, words.button);
-        CompleteForm::new(visit.form(), Vec::new(), confirm).hidden(VERSION, found.version.to_string())
+        CompleteForm::new(context.form(), Vec::new(), confirm).hidden(VERSION, found.version.to_string())
     });
     let page = Keys {
         words,
@@ -89,12 +94,12 @@ pub(super) async fn show(visit: &RequestContext) -> Result<PageContent, Problem>
         unconfirmed: found.unconfirmed_time.map(|at| fill(words.unconfirmed, &[&language.time(Some(at))])),
         form,
     };
-    PageContent::new(words.title, HighestMarking::default(), &page)?.with_undecided(visit, PINS).await
+    PageContent::new(words.title, HighestMarking::default(), &page)?.with_undecided(context, PINS).await
 }
 
-pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    PinnedKeys::confirm(visit.node(), visit.typed(VERSION).parse().unwrap_or_default()).await?;
-    Ok(Done::new(PATH, Words::of(visit.language).confirmed))
+pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    PinnedKeys::confirm(context.node(), context.typed(VERSION).parse().unwrap_or_default()).await?;
+    Ok(Done::new(PATH, Words::of(context.language).confirmed))
 }
 
 fn label(words: &Words, restriction: Restriction) -> &'static str {

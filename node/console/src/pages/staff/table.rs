@@ -32,11 +32,11 @@ pub(super) struct StaffTable {
 }
 
 impl StaffTable {
-    pub(super) async fn get(visit: &RequestContext) -> Result<Self, Problem> {
-        match Policy::get_people(visit.node()).await {
+    pub(super) async fn get(context: &RequestContext) -> Result<Self, Problem> {
+        match Policy::get_people(context.node()).await {
             Ok(applied) => Ok(Self { people: applied.people()?, applied: Some(applied) }),
             Err(error) if error.code() == Some(StatusCode::NotFound) => {
-                Ok(Self { people: People::before_any(visit.node().row().ceiling), applied: None })
+                Ok(Self { people: People::before_any(context.node().row().ceiling), applied: None })
             }
             Err(error) => Err(error.into()),
         }
@@ -46,37 +46,37 @@ impl StaffTable {
         self.applied.as_ref().map_or(0, |applied| applied.version.unsigned_abs())
     }
 
-    pub(super) fn form(&self, visit: &RequestContext, items: Vec<Item>) -> CompleteForm {
-        let words = Words::of(visit.language);
-        let confirm = Confirm::new(visit.language, words.sentence, words.button);
-        CompleteForm::new(visit.form(), items, confirm).hidden(VERSION, self.version().to_string())
+    pub(super) fn form(&self, context: &RequestContext, items: Vec<Item>) -> CompleteForm {
+        let words = Words::of(context.language);
+        let confirm = Confirm::new(context.language, words.sentence, words.button);
+        CompleteForm::new(context.form(), items, confirm).hidden(VERSION, self.version().to_string())
     }
 
     /// Requests approval of `changed`, which was made from this table with the form at the address `form`.
     pub(super) async fn request(
         &self,
-        visit: &RequestContext,
+        context: &RequestContext,
         changed: &People,
         form: String,
     ) -> Result<Done, Problem> {
-        let words = Words::of(visit.language);
-        if visit.typed(VERSION) != self.version().to_string() {
+        let words = Words::of(context.language);
+        if context.typed(VERSION) != self.version().to_string() {
             // What was typed is dropped, since its other fields would undo the newer version.
             return Ok(Done::new(form, words.changed));
         }
         if *changed == self.people {
             return Err(Problem::field(VERSION, words.same));
         }
-        let approval = Policy::apply_people(visit.node(), changed, Some(self.version())).await;
-        let approval = approval.map_err(|error| in_form(visit, error.into()))?;
-        signatures::deferred(visit, "/staff".to_owned(), approval, |_| false).await
+        let approval = Policy::apply_people(context.node(), changed, Some(self.version())).await;
+        let approval = approval.map_err(|error| in_form(context, error.into()))?;
+        signatures::deferred(context, "/staff".to_owned(), approval, |_| false).await
     }
 }
 
 /// The node names a field by its path in the whole table, and a form by the end of that path.
-fn in_form(visit: &RequestContext, problem: Problem) -> Problem {
-    let words = Words::of(visit.language);
-    let fields = problem.fields(visit.language).into_iter().map(|(path, description)| {
+fn in_form(context: &RequestContext, problem: Problem) -> Problem {
+    let words = Words::of(context.language);
+    let fields = problem.fields(context.language).into_iter().map(|(path, description)| {
         match path.rsplit('.').next().unwrap_or_default() {
             "display_name" => invalid_field("display_name", words.display_name),
             field => invalid_field(field, description),

@@ -51,18 +51,18 @@ impl Sentence {
 }
 
 /// Describes each task, with at most one call.
-pub(in crate::pages) async fn of_all(visit: &RequestContext, tasks: &[Task]) -> Vec<Sentence> {
+pub(in crate::pages) async fn of_all(context: &RequestContext, tasks: &[Task]) -> Vec<Sentence> {
     let approvals: Vec<Approval> = tasks.iter().filter_map(|task| task.approval.as_deref().cloned()).collect();
-    let mut acts = visit.approval_sentences(&approvals).await.into_iter();
+    let mut acts = context.approval_sentences(&approvals).await.into_iter();
     let describe = |task: &Task| {
         let act = task.approval.as_ref().and_then(|_| acts.next()).unwrap_or_default();
         let author = match (&task.approval, &task.kind.code) {
-            (Some(approval), _) => visit.colleague(&approval.author.to_string()),
-            (None, Some(TaskKind::FinishDraft { author, .. })) => visit.colleague(&author.to_string()),
+            (Some(approval), _) => context.colleague(&approval.author.to_string()),
+            (None, Some(TaskKind::FinishDraft { author, .. })) => context.colleague(&author.to_string()),
             (None, _) => String::new(),
         };
         let describing =
-            TaskDescriber { language: visit.language, words: Words::of(visit.language), task, act, author };
+            TaskDescriber { language: context.language, words: Words::of(context.language), task, act, author };
         let sentence = describing.sentence();
         Sentence { act: describing.act, ..sentence }
     };

@@ -66,29 +66,29 @@ pub(super) fn button(language: Language, tick: Tick, about: Option<&str>) -> Cel
 
 /// The button for the task about an id, while the visitor has that task.
 pub(in crate::pages) async fn offer(
-    visit: &RequestContext,
+    context: &RequestContext,
     tick: Tick,
     about: String,
 ) -> Result<Option<Cell>, Problem> {
     let filter = TaskFilter { kind: tick.task_word().to_owned(), about: vec![about.clone()], ..TaskFilter::default() };
-    let found = Tasks::list(visit.node(), &filter, 1, "").await?;
-    Ok(found.tasks.iter().any(|it| it.tick().is_some()).then(|| button(visit.language, tick, Some(&about))))
+    let found = Tasks::list(context.node(), &filter, 1, "").await?;
+    Ok(found.tasks.iter().any(|it| it.tick().is_some()).then(|| button(context.language, tick, Some(&about))))
 }
 
 /// Who ticked a task off and when, if somebody has.
-pub(super) fn by_whom(visit: &RequestContext, task: &Task) -> Option<String> {
-    let by = visit.colleague(&task.ticked_by.as_ref()?.to_string());
-    Some(fill(Words::of(visit.language).by, &[&by, &visit.language.time(task.tick_time)]))
+pub(super) fn by_whom(context: &RequestContext, task: &Task) -> Option<String> {
+    let by = context.colleague(&task.ticked_by.as_ref()?.to_string());
+    Some(fill(Words::of(context.language).by, &[&by, &context.language.time(task.tick_time)]))
 }
 
 /// `tasks` are of one kind. `None` if none of them can be ticked off.
-pub(super) fn form(visit: &RequestContext, tasks: &[Task]) -> Option<CompleteForm> {
-    let (language, words) = (visit.language, Words::of(visit.language));
+pub(super) fn form(context: &RequestContext, tasks: &[Task]) -> Option<CompleteForm> {
+    let (language, words) = (context.language, Words::of(context.language));
     let tick = tasks.iter().find_map(Task::tick)?;
     let ids: Vec<&str> = tasks.iter().filter(|task| task.tick().is_some()).map(|task| task.about.as_str()).collect();
     let all = Choice::new(ids.join(","), fill(words.all, &[&ids.len().to_string()]));
-    let items = (ids.len() > 1).then(|| visit.choices(IDS, words.selection, vec![all]).many().into());
-    let undo = !visit.query_value(TICKED).is_empty();
+    let items = (ids.len() > 1).then(|| context.choices(IDS, words.selection, vec![all]).many().into());
+    let undo = !context.query_value(TICKED).is_empty();
     let confirm = match undo {
         true => Confirm::new(language, words.undo_sentence, words.undo),
         false => {
@@ -96,19 +96,19 @@ pub(super) fn form(visit: &RequestContext, tasks: &[Task]) -> Option<CompleteFor
         }
     };
     // After an error, the page has the same tasks.
-    let form = Form { action: address(&visit.path, visit.query.iter()), ..visit.form() };
+    let form = Form { action: address(&context.path, context.query.iter()), ..context.form() };
     let form = CompleteForm::new(form, items.into_iter().collect(), confirm);
     Some(form.hidden("tick", tick.as_str()).hidden("undo", if undo { "yes" } else { "" }))
 }
 
-pub(super) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    let words = Words::of(visit.language);
-    let mut ids: Vec<String> = visit.typed.all(IDS).flat_map(|ids| ids.split(',')).map(str::to_owned).collect();
+pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    let words = Words::of(context.language);
+    let mut ids: Vec<String> = context.typed.all(IDS).flat_map(|ids| ids.split(',')).map(str::to_owned).collect();
     ids.sort();
     ids.dedup();
-    let tick = visit.typed("tick").parse::<Tick>().ok().filter(|_| !ids.is_empty());
-    let (tick, undo) = (tick.ok_or_else(|| Problem::field(IDS, words.none))?, !visit.typed("undo").is_empty());
+    let tick = context.typed("tick").parse::<Tick>().ok().filter(|_| !ids.is_empty());
+    let (tick, undo) = (tick.ok_or_else(|| Problem::field(IDS, words.none))?, !context.typed("undo").is_empty());
     let count = ids.len().to_string();
-    Tasks::tick(visit.node(), tick, ids, undo).await?;
+    Tasks::tick(context.node(), tick, ids, undo).await?;
     Ok(Done::new("/", fill(if undo { words.undone } else { words.ticked }, &[&count])))
 }

@@ -89,7 +89,7 @@ impl Event {
             Self::Share | Self::Grant | Self::Edit | Self::TakeBack | Self::Withdraw => true,
             Self::Annulment => !world.has_annulment && is_shared,
             // The node refuses a handover that a paused share would not carry.
-            Self::Handover => is_shared && world.situation().pause_against_change().is_none(),
+            Self::Handover => is_shared && world.inputs().pause_against_change().is_none(),
             Self::Expiry => world.sharing == Sharing::On(Terms::Strict),
             Self::Policy { new, .. } => new != world.policy,
             Self::RuleEnds => world.policy.now != world.policy.later,

@@ -319,7 +319,7 @@ impl World {
     }
 
     /// What the loader reads.
-    pub(super) fn situation(&self) -> DeliveryInputs {
+    pub(super) fn inputs(&self) -> DeliveryInputs {
         let terms = self.row.share().map(|share| &share.terms);
         let share = match terms {
             _ if self.row.is_taken_back() && self.line == Line::Suspended => ShareState::TakenBack,
@@ -361,8 +361,8 @@ impl World {
         })
     }
 
-    pub(super) fn delivery(&self, situation: &DeliveryInputs) -> Delivery {
-        deliver(situation, permission(self.policy.now), now())
+    pub(super) fn delivery(&self, inputs: &DeliveryInputs) -> Delivery {
+        deliver(inputs, permission(self.policy.now), now())
     }
 
     pub(super) fn permissions(&self) -> [(Timestamp, Permission); 2] {
@@ -381,8 +381,8 @@ impl World {
         if matches!(self.line, Line::AwaySinceRestore(_)) {
             return self;
         }
-        let situation = self.situation();
-        let delivery = self.delivery(&situation);
+        let inputs = self.inputs();
+        let delivery = self.delivery(&inputs);
         if self.row.reported.as_ref().is_some_and(|report| report.copy.version == Version::Present.id()) {
             self = match delivery {
                 Delivery::Nothing(NoAccess::Policy) => self.apply(&ShareEvent::EndedByPolicy),
@@ -390,7 +390,7 @@ impl World {
                 Delivery::Nothing(_) | Delivery::Keep(_) => self,
             };
         }
-        if ends_pause_of_restore(&situation, &self.permissions()) {
+        if ends_pause_of_restore(&inputs, &self.permissions()) {
             self = self.apply(&ShareEvent::Proven);
         }
         self.is_retracting &= matches!(delivery, Delivery::Keep(_));
@@ -412,7 +412,7 @@ impl World {
             open = open.with_report_stored(copy).with_report_known(copy);
         }
         open = open.with_old_decision();
-        if open.delivery(&open.situation()) == Delivery::Nothing(NoAccess::Withheld) { open } else { open.exchange() }
+        if open.delivery(&open.inputs()) == Delivery::Nothing(NoAccess::Withheld) { open } else { open.exchange() }
     }
 
     /// What the store does with a reported copy.
@@ -425,12 +425,12 @@ impl World {
             let world = if is_replaced { self.apply(&ShareEvent::VersionReplaced) } else { self };
             return world.apply(&ShareEvent::ReportedLostVersion { copy, at: now(), grant: None });
         }
-        let situation = DeliveryInputs { holds: self.held_copy(held), ..self.situation() };
+        let inputs = DeliveryInputs { holds: self.held_copy(held), ..self.inputs() };
         self.apply(&ShareEvent::ReportedStoredVersion {
             copy,
             at: now(),
-            is_as_shared: ends_pause_of_restore(&situation, &self.permissions()),
-            is_ended_by_policy: self.delivery(&situation) == Delivery::Nothing(NoAccess::Policy),
+            is_as_shared: ends_pause_of_restore(&inputs, &self.permissions()),
+            is_ended_by_policy: self.delivery(&inputs) == Delivery::Nothing(NoAccess::Policy),
         })
     }
 

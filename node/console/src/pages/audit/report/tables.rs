@@ -92,8 +92,8 @@ texts! { struct Words {
 } }
 
 /// Each table, with a note on the rows that it leaves out.
-pub(super) fn all(visit: &RequestContext, report: &Report) -> Vec<(Table, String)> {
-    let (language, words) = (visit.language, Words::of(visit.language));
+pub(super) fn all(context: &RequestContext, report: &Report) -> Vec<(Table, String)> {
+    let (language, words) = (context.language, Words::of(context.language));
     let table = |title: &str, columns: &[&'static str], mut rows: Vec<Vec<Cell>>| {
         let more = rows.len().saturating_sub(SHOWN);
         rows.truncate(SHOWN);
@@ -112,7 +112,7 @@ pub(super) fn all(visit: &RequestContext, report: &Report) -> Vec<(Table, String
         let row = |row: &Vec<FigureCount>| {
             let named = row.iter().take(1).flat_map(|FigureCount { figure, .. }| match section {
                 Section::Dossiers => vec![figure.subject.as_str().into(), figure.object.as_str().into()],
-                Section::Exports => vec![who(visit, &figure.subject, words.own_node)],
+                Section::Exports => vec![who(context, &figure.subject, words.own_node)],
                 _ => vec![Cell::from(language.member(&figure.subject))],
             });
             named.chain(row.iter().map(count)).collect()
@@ -123,38 +123,38 @@ pub(super) fn all(visit: &RequestContext, report: &Report) -> Vec<(Table, String
     let time = |at: Timestamp| language.time(Some(at.to_jiff()));
     let refusals = report.section(Section::Refusals).map(|it| {
         let reason = rows::in_words(language, "reason", &it.figure.kind);
-        vec![who(visit, &it.figure.subject, words.strangers), reason.into(), count(it)]
+        vec![who(context, &it.figure.subject, words.strangers), reason.into(), count(it)]
     });
     let changes = report.section(Section::Changes).map(|it| {
-        let [what, change] = change(visit, &it.figure);
-        vec![who(visit, &it.figure.subject, words.own_node), what, change, count(it)]
+        let [what, change] = change(context, &it.figure);
+        vec![who(context, &it.figure.subject, words.own_node), what, change, count(it)]
     });
     let keys = report.new_keys().into_iter().map(|(id, keys)| {
         let to = about(&Identity::Id(id.clone()), report.since, report.until);
-        vec![who(visit, &id.to_string(), ""), Cell::link(keys.to_string(), to)]
+        vec![who(context, &id.to_string(), ""), Cell::link(keys.to_string(), to)]
     });
     let losses = report.losses.iter().map(|loss| {
-        let by = [&loss.declared_by, &loss.approved_by].map(|id| visit.colleague(&id.to_string())).join(", ");
+        let by = [&loss.declared_by, &loss.approved_by].map(|id| context.colleague(&id.to_string())).join(", ");
         let to = figure::link(&Figure::losses(), &report.selection);
         vec![Cell::link(time(loss.at), to), by.into(), loss.reason.as_str().into()]
     });
     let unfinished = report.unfinished.iter().map(|call| {
         let person = call.who.as_ref().map(ToString::to_string).unwrap_or_default();
         let action = rows::action(language, &call.call).note(call.about.first().cloned().unwrap_or_default());
-        vec![time(call.at).into(), who(visit, &person, ""), action]
+        vec![time(call.at).into(), who(context, &person, ""), action]
     });
     let (listed, new_readers) = report.anomalies.for_report();
     let findings = listed.into_iter().map(|it| {
         let texts = it.texts.filter(|_| it.rests_on_titles()).map(|texts| fill(words.by_title, &[&texts.to_string()]));
         let found =
             Cell::link(finding(words, it), about(&it.who, Some(it.from), it.to)).note(texts.unwrap_or_default());
-        vec![who(visit, &it.who.to_string(), ""), found, time(it.from).into()]
+        vec![who(context, &it.who.to_string(), ""), found, time(it.from).into()]
     });
     let (anomalies, mut note) = table(words.anomalies, &[words.who, words.finding, words.when], findings.collect());
     if new_readers > 0 {
         note = format!("{note} {}", fill(words.new_readers, &[&new_readers.to_string()]));
     }
-    let leaves = report.leaves.iter().map(|it| vec![leaves_of(visit, &it.figure), count(it)]);
+    let leaves = report.leaves.iter().map(|it| vec![leaves_of(context, &it.figure), count(it)]);
     let total = vec![Cell::from(words.total), Cell::from(report.total_leaves.to_string())];
     // All its rows are shown, so that they add up.
     let leaves = Table::new(language, words.leaves, &[words.action, words.entries], leaves.chain([total]).collect());
@@ -176,8 +176,8 @@ pub(super) fn all(visit: &RequestContext, report: &Report) -> Vec<(Table, String
 }
 
 /// The table that explains some entries, or else their action.
-fn leaves_of(visit: &RequestContext, figure: &Figure) -> Cell {
-    let words = Words::of(visit.language);
+fn leaves_of(context: &RequestContext, figure: &Figure) -> Cell {
+    let words = Words::of(context.language);
     let table = match figure.subject.parse() {
         Ok(Section::Sent) => words.sent,
         Ok(Section::Dossiers) => words.dossiers,
@@ -188,7 +188,7 @@ fn leaves_of(visit: &RequestContext, figure: &Figure) -> Cell {
         Ok(Section::Changes) => words.changes,
         Ok(Section::Losses) => words.losses,
         Ok(Section::Weeks | Section::Leaves) | Err(_) => {
-            return rows::action(visit.language, &figure.kind).note(match figure.object.as_str() {
+            return rows::action(context.language, &figure.kind).note(match figure.object.as_str() {
                 "failed" => words.failed,
                 "withheld" => words.withheld,
                 _ => "",
@@ -225,17 +225,17 @@ fn heading(words: &'static Words, kind: &'static str) -> &'static str {
 }
 
 /// A person, a party or an address.
-fn who(visit: &RequestContext, name: &str, nobody: &str) -> Cell {
+fn who(context: &RequestContext, name: &str, nobody: &str) -> Cell {
     match name {
         "" => nobody.into(),
-        _ if name.parse::<SpiffeId>().is_ok() => visit.colleague(name).into(),
-        _ => visit.language.member(name).into(),
+        _ if name.parse::<SpiffeId>().is_ok() => context.colleague(name).into(),
+        _ => context.language.member(name).into(),
     }
 }
 
 /// What was changed, and how.
-fn change(visit: &RequestContext, Figure { object, kind, .. }: &Figure) -> [Cell; 2] {
-    let language = visit.language;
+fn change(context: &RequestContext, Figure { object, kind, .. }: &Figure) -> [Cell; 2] {
+    let language = context.language;
     let thing = |name: &str| Cell { to: String::new(), ..rows::thing(language, &Titles::default(), name, false) };
     match kind.as_str() {
         _ if kind.parse::<PinEvent>().is_ok() => {

@@ -32,36 +32,37 @@ texts! { struct Words {
     lost: "Records with less access", "Documents à accès réduit";
 } }
 
-pub(in crate::pages::partners) async fn show_form(visit: &RequestContext) -> Result<PageContent, Problem> {
-    ensure_officer(visit)?;
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let group = group::of(visit).await?.including_suspended();
-    let in_force = Policy::in_force_with_texts(visit.node()).await?;
+pub(in crate::pages::partners) async fn show_form(context: &RequestContext) -> Result<PageContent, Problem> {
+    ensure_officer(context)?;
+    let (language, words) = (context.language, Words::of(context.language));
+    let group = group::of(context).await?.including_suspended();
+    let in_force = Policy::in_force_with_texts(context.node()).await?;
     let policy = group::policy(&group, &in_force);
     let kind = InForce::of(policy);
-    let mut page = form::offer(visit, kind.chosen());
+    let mut page = form::offer(context, kind.chosen());
     page.hand_written = policy.filter(|_| kind.chosen().is_none()).map(|policy| policy.text.clone());
     page.advice = match group.parties.as_slice() {
         [] => words.empty.to_owned(),
         parties => fill(words.applies, &[&names(language, parties)]),
     };
     let page =
-        PageContent::new(fill(words.title, &[&visit.language.group(&group.name)]), HighestMarking::default(), &page)?;
+        PageContent::new(fill(words.title, &[&context.language.group(&group.name)]), HighestMarking::default(), &page)?;
     Ok(page.breadcrumbs(group::breadcrumbs(language, Some(&group.name))))
 }
 
-pub(in crate::pages::partners) async fn send_form(visit: &RequestContext) -> Result<Done, Problem> {
-    let group = with_partners(visit).await?;
-    Ok(Done::go_on(form::address_of(&format!("{}/preview", group::address(&group.name)), &form::chosen(visit)?)))
+pub(in crate::pages::partners) async fn send_form(context: &RequestContext) -> Result<Done, Problem> {
+    let group = with_partners(context).await?;
+    Ok(Done::go_on(form::address_of(&format!("{}/preview", group::address(&group.name)), &form::chosen(context)?)))
 }
 
-pub(in crate::pages::partners) async fn show_preview(visit: &RequestContext) -> Result<PageContent, Problem> {
-    ensure_officer(visit)?;
-    let (language, words, shared) = (visit.language, Words::of(visit.language), preview::Words::of(visit.language));
-    let (group, then) = (with_partners(visit).await?, form::chosen(visit)?);
-    let in_force = Policy::in_force_with_texts(visit.node()).await?;
+pub(in crate::pages::partners) async fn show_preview(context: &RequestContext) -> Result<PageContent, Problem> {
+    ensure_officer(context)?;
+    let (language, words, shared) =
+        (context.language, Words::of(context.language), preview::Words::of(context.language));
+    let (group, then) = (with_partners(context).await?, form::chosen(context)?);
+    let in_force = Policy::in_force_with_texts(context.node()).await?;
     let request = request(&group, &then);
-    let (previews, cautions) = request.preview(visit.node()).await?;
+    let (previews, cautions) = request.preview(context.node()).await?;
     let current = |party: MemberId| InForce::of(in_force.iter().find(|policy| policy.party == party));
     let rows = previews.iter().map(|PolicyPreview { party, gained, lost, .. }| {
         let name = Cell::link(language.member(party.as_str()), format!("/partners/{party}"));
@@ -82,35 +83,35 @@ pub(in crate::pages::partners) async fn show_preview(visit: &RequestContext) -> 
     let page = preview::Preview {
         words: shared,
         both: vec![Fact::new(shared.then, then.in_words(language, None))],
-        both_id: visit.field(preview::VERSION, shared.now).id,
+        both_id: context.field(preview::VERSION, shared.now).id,
         warnings: by_hand.into_iter().chain(cautions::in_full(language, &cautions)).collect(),
         hand_written: None,
-        changes: vec![visit.listing(table)],
+        changes: vec![context.listing(table)],
         more: words.uncounted.to_owned(),
         back: Cell::link(shared.back, form::address_of(&format!("{}/change", group::address(&group.name)), &then)),
-        ask: (!is_in_force).then(|| preview::request_form(visit, &then, versions(&group, &in_force))),
+        ask: (!is_in_force).then(|| preview::request_form(context, &then, versions(&group, &in_force))),
     };
     let page = PageContent::new(
-        fill(words.preview_title, &[&visit.language.group(&group.name)]),
+        fill(words.preview_title, &[&context.language.group(&group.name)]),
         HighestMarking::default(),
         &page,
     )?;
     Ok(page.breadcrumbs(group::breadcrumbs(language, Some(&group.name))))
 }
 
-pub(in crate::pages::partners) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    let (group, chosen) = (with_partners(visit).await?, form::chosen(visit)?);
-    let in_force = Policy::in_force(visit.node()).await?;
-    preview::ensure_unchanged(visit, &versions(&group, &in_force))?;
-    let approval = request(&group, &chosen).send(visit.node()).await?;
+pub(in crate::pages::partners) async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    let (group, chosen) = (with_partners(context).await?, form::chosen(context)?);
+    let in_force = Policy::in_force(context.node()).await?;
+    preview::ensure_unchanged(context, &versions(&group, &in_force))?;
+    let approval = request(&group, &chosen).send(context.node()).await?;
     // There is no signed command for a policy.
-    signatures::deferred(visit, group::address(&group.name), approval, |_| false).await
+    signatures::deferred(context, group::address(&group.name), approval, |_| false).await
 }
 
 /// The group in the address, if it has an active partner.
-async fn with_partners(visit: &RequestContext) -> Result<PartyGroup, Problem> {
-    let group = Some(group::of(visit).await?).filter(|group| !group.parties.is_empty());
-    group.ok_or_else(|| Problem::field("records", Words::of(visit.language).empty))
+async fn with_partners(context: &RequestContext) -> Result<PartyGroup, Problem> {
+    let group = Some(group::of(context).await?).filter(|group| !group.parties.is_empty());
+    group.ok_or_else(|| Problem::field("records", Words::of(context.language).empty))
 }
 
 fn request(group: &PartyGroup, chosen: &Access) -> PoliciesRequest {

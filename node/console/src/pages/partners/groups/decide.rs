@@ -44,11 +44,11 @@ struct Decide {
     offer: Option<CompleteForm>,
 }
 
-pub(in crate::pages::partners) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    ensure_officer(visit)?;
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let group = group::of(visit).await?;
-    let in_force = Policy::in_force_with_texts(visit.node()).await?;
+pub(in crate::pages::partners) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    ensure_officer(context)?;
+    let (language, words) = (context.language, Words::of(context.language));
+    let group = group::of(context).await?;
+    let in_force = Policy::in_force_with_texts(context.node()).await?;
     let offer = (!group.undecided.is_empty()).then(|| {
         let parties = group.undecided.iter().map(|party| {
             let now = InForce::of(in_force.iter().find(|it| it.party == *party)).in_words(language, Some(*party));
@@ -59,24 +59,24 @@ pub(in crate::pages::partners) async fn show(visit: &RequestContext) -> Result<P
             Choice::new("decline", words.decline).note(words.decline_note),
         ];
         let items = vec![
-            visit.choices("parties", words.parties, parties.collect()).many().into(),
-            visit.choices("decision", words.decision, decisions).into(),
+            context.choices("parties", words.parties, parties.collect()).many().into(),
+            context.choices("decision", words.decision, decisions).into(),
         ];
-        CompleteForm::new(visit.form(), items, Confirm::new(language, words.sentence, words.send))
+        CompleteForm::new(context.form(), items, Confirm::new(language, words.sentence, words.send))
     });
     let text = group::policy(&group, &in_force).map(|policy| policy.text.clone());
     let page = Decide { words, sentence: group::policy_in_words(language, &group, &in_force), text, offer };
-    PageContent::new(fill(words.title, &[&visit.language.group(&group.name)]), HighestMarking::default(), &page)?
+    PageContent::new(fill(words.title, &[&context.language.group(&group.name)]), HighestMarking::default(), &page)?
         .breadcrumbs(group::breadcrumbs(language, Some(&group.name)))
-        .with_undecided_policies(visit, &group.undecided)
+        .with_undecided_policies(context, &group.undecided)
         .await
 }
 
-pub(in crate::pages::partners) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let name = visit.parsed_id("group")?;
-    let parties: Vec<MemberId> = visit.typed.all("parties").filter_map(|party| party.parse().ok()).collect();
-    let decision = visit.typed("decision");
+pub(in crate::pages::partners) async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let name = context.parsed_id("group")?;
+    let parties: Vec<MemberId> = context.typed.all("parties").filter_map(|party| party.parse().ok()).collect();
+    let decision = context.typed("decision");
     // To the node, no party would mean all of them.
     let mut errors = Vec::from_iter(parties.is_empty().then(|| invalid_field("parties", words.choose_party)));
     errors.extend((!matches!(decision, "extend" | "decline")).then(|| invalid_field("decision", words.choose)));
@@ -84,11 +84,11 @@ pub(in crate::pages::partners) async fn send(visit: &RequestContext) -> Result<D
         return Err(Problem::Fields(errors));
     }
     if decision == "extend" {
-        let approval = PartyGroups::extend_policy(visit.node(), &name, &parties).await?;
+        let approval = PartyGroups::extend_policy(context.node(), &name, &parties).await?;
         // There is no signed command for a policy.
-        return signatures::deferred(visit, group::address(&name), approval, |_| false).await;
+        return signatures::deferred(context, group::address(&name), approval, |_| false).await;
     }
-    PartyGroups::decline_policy(visit.node(), &name, &parties).await?;
+    PartyGroups::decline_policy(context.node(), &name, &parties).await?;
     let to = language.to_states(parties.iter().map(MemberId::as_str));
     Ok(Done::new(group::address(&name), fill(words.declined, &[&to])))
 }

@@ -19,21 +19,23 @@ texts! { struct Words {
     deleted: "The group {} has been deleted. Its members keep their policies.", "Le groupe {} a été supprimé. Ses membres conservent leur politique.";
 } }
 
-pub(in crate::pages::partners) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    ensure_officer(visit)?;
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let name = group::of(visit).await?.name;
+pub(in crate::pages::partners) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    ensure_officer(context)?;
+    let (language, words) = (context.language, Words::of(context.language));
+    let name = group::of(context).await?.name;
     if name.is_all() {
         return Err(Problem::Missing);
     }
-    let ask = CompleteForm::new(visit.form(), Vec::new(), Confirm::new(language, words.sentence, words.send).warning());
+    let ask =
+        CompleteForm::new(context.form(), Vec::new(), Confirm::new(language, words.sentence, words.send).warning());
     let page = FormPage { intro: String::new(), ask };
-    let page = PageContent::new(fill(words.title, &[&visit.language.group(&name)]), HighestMarking::default(), &page)?;
+    let page =
+        PageContent::new(fill(words.title, &[&context.language.group(&name)]), HighestMarking::default(), &page)?;
     Ok(page.breadcrumbs(group::breadcrumbs(language, Some(&name))))
 }
 
-pub(in crate::pages::partners) async fn send(visit: &RequestContext) -> Result<Done, Problem> {
-    let name: GroupName = visit.parsed_id("group")?;
-    PartyGroups::delete(visit.node(), &name).await?;
-    Ok(Done::new("/groups", fill(Words::of(visit.language).deleted, &[&visit.language.group(&name)])))
+pub(in crate::pages::partners) async fn send(context: &RequestContext) -> Result<Done, Problem> {
+    let name: GroupName = context.parsed_id("group")?;
+    PartyGroups::delete(context.node(), &name).await?;
+    Ok(Done::new("/groups", fill(Words::of(context.language).deleted, &[&context.language.group(&name)])))
 }

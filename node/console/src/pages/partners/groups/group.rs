@@ -22,9 +22,9 @@ pub(in crate::pages::partners) async fn all(node: &Node) -> Result<Vec<PartyGrou
 }
 
 /// The group in the address.
-pub(super) async fn of(visit: &RequestContext) -> Result<PartyGroup, Problem> {
-    let name: GroupName = visit.parsed_id("group")?;
-    all(visit.node()).await?.into_iter().find(|group| group.name == name).ok_or(Problem::Missing)
+pub(super) async fn of(context: &RequestContext) -> Result<PartyGroup, Problem> {
+    let name: GroupName = context.parsed_id("group")?;
+    all(context.node()).await?.into_iter().find(|group| group.name == name).ok_or(Problem::Missing)
 }
 
 /// It has the `@`, so that a group may be called "new".

@@ -37,9 +37,9 @@ struct List {
     listing: Listing,
 }
 
-pub(in crate::pages::partners) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let (in_force, groups) = try_join!(Policy::in_force_with_texts(visit.node()), group::all(visit.node()))?;
+pub(in crate::pages::partners) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let (in_force, groups) = try_join!(Policy::in_force_with_texts(context.node()), group::all(context.node()))?;
     let rows = groups.iter().map(|group| {
         let members = if group.name.is_all() { words.all.to_owned() } else { party_names(language, &group.parties) };
         let status = match group.policy_sha256 {
@@ -48,7 +48,7 @@ pub(in crate::pages::partners) async fn show(visit: &RequestContext) -> Result<P
             Some(_) => Cell::tag(words.undecided, Tone::Waiting),
         };
         vec![
-            Cell::link(visit.language.group(&group.name), group::address(&group.name)).note(members),
+            Cell::link(context.language.group(&group.name), group::address(&group.name)).note(members),
             group.parties.len().to_string().into(),
             status,
             group::policy_in_words(language, group, &in_force).into(),
@@ -56,7 +56,7 @@ pub(in crate::pages::partners) async fn show(visit: &RequestContext) -> Result<P
     });
     let table =
         Table::new(language, words.caption, &[words.group, words.count, words.status, words.policy], rows.collect());
-    let page = List { words, is_officer: visit.person.role == Role::Policy, listing: visit.listing(table) };
+    let page = List { words, is_officer: context.person.role == Role::Policy, listing: context.listing(table) };
     Ok(PageContent::new(group::title(language), HighestMarking::default(), &page)?
         .breadcrumbs(vec![partners_breadcrumb(language)]))
 }

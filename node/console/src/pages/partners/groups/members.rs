@@ -38,33 +38,33 @@ texts! { struct Words {
 /// The field with the members that the group had when the form was made.
 const BEFORE: &str = "before";
 
-pub(in crate::pages::partners) async fn show_new(visit: &RequestContext) -> Result<PageContent, Problem> {
-    ensure_officer(visit)?;
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let name = visit.field("name", words.name).hint(words.name_hint);
-    let ask = form(visit, vec![name.into()], &BTreeSet::new()).await?;
+pub(in crate::pages::partners) async fn show_new(context: &RequestContext) -> Result<PageContent, Problem> {
+    ensure_officer(context)?;
+    let (language, words) = (context.language, Words::of(context.language));
+    let name = context.field("name", words.name).hint(words.name_hint);
+    let ask = form(context, vec![name.into()], &BTreeSet::new()).await?;
     let page = PageContent::new(words.create, HighestMarking::default(), &FormPage { intro: String::new(), ask })?;
     Ok(page.breadcrumbs(group::breadcrumbs(language, None)))
 }
 
-pub(in crate::pages::partners) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    ensure_officer(visit)?;
-    let (language, group) = (visit.language, editable(visit).await?);
+pub(in crate::pages::partners) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    ensure_officer(context)?;
+    let (language, group) = (context.language, editable(context).await?);
     let members = members_of(&group);
-    let ask = form(visit, Vec::new(), &members).await?.hidden(BEFORE, codes(&members));
-    let title = fill(Words::of(language).edit, &[&visit.language.group(&group.name)]);
+    let ask = form(context, Vec::new(), &members).await?.hidden(BEFORE, codes(&members));
+    let title = fill(Words::of(language).edit, &[&context.language.group(&group.name)]);
     let page = PageContent::new(title, HighestMarking::default(), &FormPage { intro: String::new(), ask })?;
     Ok(page.breadcrumbs(group::breadcrumbs(language, Some(&group.name))))
 }
 
 async fn form(
-    visit: &RequestContext,
+    context: &RequestContext,
     mut items: Vec<Item>,
     members: &BTreeSet<MemberId>,
 ) -> Result<CompleteForm, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
+    let (language, words) = (context.language, Words::of(context.language));
     // Members that are suspended or outside the coalition stay in the group unless somebody unticks them.
-    let mut offered = roster::others(visit).await?;
+    let mut offered = roster::others(context).await?;
     offered.extend(members);
     offered.sort_by_key(|party| (language.member(party.as_str()).to_owned(), *party));
     offered.dedup();
@@ -72,36 +72,36 @@ async fn form(
         let choice = Choice::new(party.as_str(), language.member(party.as_str()));
         if members.contains(party) { choice.chosen() } else { choice }
     });
-    items.push(visit.choices("members", words.members, choices.collect()).many().into());
-    items.push(visit.field("others", words.others).hint(words.others_hint).rows(3).into());
-    Ok(CompleteForm::new(visit.form(), items, Confirm::new(language, words.sentence, words.save)))
+    items.push(context.choices("members", words.members, choices.collect()).many().into());
+    items.push(context.field("others", words.others).hint(words.others_hint).rows(3).into());
+    Ok(CompleteForm::new(context.form(), items, Confirm::new(language, words.sentence, words.save)))
 }
 
-pub(in crate::pages::partners) async fn create(visit: &RequestContext) -> Result<Done, Problem> {
-    let words = Words::of(visit.language);
-    let (members, errors) = read(visit);
+pub(in crate::pages::partners) async fn create(context: &RequestContext) -> Result<Done, Problem> {
+    let words = Words::of(context.language);
+    let (members, errors) = read(context);
     let refuse = |why: String| Problem::Fields([vec![invalid_field("name", why)], errors.clone()].concat());
-    let name: GroupName = visit.typed("name").parse().map_err(|_| refuse(words.invalid_name.to_owned()))?;
-    let groups = group::all(visit.node()).await?;
+    let name: GroupName = context.typed("name").parse().map_err(|_| refuse(words.invalid_name.to_owned()))?;
+    let groups = group::all(context.node()).await?;
     // A form that is sent twice finds its own group.
     if name.is_all() || groups.iter().any(|group| group.name == name && members_of(group) != members) {
-        return Err(refuse(fill(words.taken, &[&visit.language.group(&name)])));
+        return Err(refuse(fill(words.taken, &[&context.language.group(&name)])));
     }
-    save(visit, &name, members, errors).await
+    save(context, &name, members, errors).await
 }
 
-pub(in crate::pages::partners) async fn replace(visit: &RequestContext) -> Result<Done, Problem> {
-    let (language, group) = (visit.language, editable(visit).await?);
-    let (now, (members, mut errors)) = (members_of(&group), read(visit));
-    if visit.typed(BEFORE) != codes(&now) && members != now {
+pub(in crate::pages::partners) async fn replace(context: &RequestContext) -> Result<Done, Problem> {
+    let (language, group) = (context.language, editable(context).await?);
+    let (now, (members, mut errors)) = (members_of(&group), read(context));
+    if context.typed(BEFORE) != codes(&now) && members != now {
         let names = language.the_states(now.iter().map(MemberId::as_str));
         errors.push(invalid_field("members", fill(Words::of(language).changed, &[&names])));
     }
-    save(visit, &group.name, members, errors).await
+    save(context, &group.name, members, errors).await
 }
 
 async fn save(
-    visit: &RequestContext,
+    context: &RequestContext,
     name: &GroupName,
     members: BTreeSet<MemberId>,
     errors: Vec<FormError>,
@@ -109,31 +109,31 @@ async fn save(
     if !errors.is_empty() {
         return Err(Problem::Fields(errors));
     }
-    PartyGroups::set(visit.node(), name, &Vec::from_iter(members)).await?;
-    Ok(Done::new(group::address(name), fill(Words::of(visit.language).saved, &[&visit.language.group(name)])))
+    PartyGroups::set(context.node(), name, &Vec::from_iter(members)).await?;
+    Ok(Done::new(group::address(name), fill(Words::of(context.language).saved, &[&context.language.group(name)])))
 }
 
 /// The members that were ticked or typed, without the person's own state, and the errors.
-fn read(visit: &RequestContext) -> (BTreeSet<MemberId>, Vec<FormError>) {
-    let (words, mut errors) = (Words::of(visit.language), Vec::new());
-    let mut members: BTreeSet<MemberId> = visit.typed.all("members").filter_map(|code| code.parse().ok()).collect();
+fn read(context: &RequestContext) -> (BTreeSet<MemberId>, Vec<FormError>) {
+    let (words, mut errors) = (Words::of(context.language), Vec::new());
+    let mut members: BTreeSet<MemberId> = context.typed.all("members").filter_map(|code| code.parse().ok()).collect();
     for line in
-        visit.typed("others").lines().map(str::trim).filter(|line| !line.is_empty()).take(PartyGroup::MEMBERS_MAX + 1)
+        context.typed("others").lines().map(str::trim).filter(|line| !line.is_empty()).take(PartyGroup::MEMBERS_MAX + 1)
     {
         match Language::region_code(line).and_then(|code| code.parse::<MemberId>().ok()) {
             Some(party) => members.extend([party]),
             None => errors.push(invalid_field("others", fill(words.unknown, &[line]))),
         }
     }
-    members.remove(&visit.person.member);
+    members.remove(&context.person.member);
     if members.is_empty() && errors.is_empty() {
         errors.push(invalid_field("members", words.no_members));
     }
     (members, errors)
 }
 
-async fn editable(visit: &RequestContext) -> Result<PartyGroup, Problem> {
-    Some(group::of(visit).await?).filter(|group| !group.name.is_all()).ok_or(Problem::Missing)
+async fn editable(context: &RequestContext) -> Result<PartyGroup, Problem> {
+    Some(group::of(context).await?).filter(|group| !group.name.is_all()).ok_or(Problem::Missing)
 }
 
 fn members_of(group: &PartyGroup) -> BTreeSet<MemberId> {

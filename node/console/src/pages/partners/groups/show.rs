@@ -50,10 +50,10 @@ struct GroupPage {
     members: Listing,
 }
 
-pub(in crate::pages::partners) async fn show(visit: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let in_force = Policy::in_force_with_texts(visit.node()).await?;
-    let group = group::of(visit).await?;
+pub(in crate::pages::partners) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let in_force = Policy::in_force_with_texts(context.node()).await?;
+    let group = group::of(context).await?;
     let undecided = match group.undecided.as_slice() {
         [] => String::new(),
         parties => fill(words.undecided, &[&language.to_states(parties.iter().map(MemberId::as_str))]),
@@ -62,14 +62,14 @@ pub(in crate::pages::partners) async fn show(visit: &RequestContext) -> Result<P
         words,
         sentence: group::policy_in_words(language, &group, &in_force),
         address: group::address(&group.name),
-        is_officer: visit.person.role == Role::Policy,
+        is_officer: context.person.role == Role::Policy,
         is_all: group.name.is_all(),
         undecided,
-        members: visit.listing(members(language, &group, &in_force)),
+        members: context.listing(members(language, &group, &in_force)),
     };
-    PageContent::new(fill(words.title, &[&visit.language.group(&group.name)]), HighestMarking::default(), &page)?
+    PageContent::new(fill(words.title, &[&context.language.group(&group.name)]), HighestMarking::default(), &page)?
         .breadcrumbs(group::breadcrumbs(language, None))
-        .with_undecided_policies(visit, &group.parties)
+        .with_undecided_policies(context, &group.parties)
         .await
 }
 

@@ -6,7 +6,7 @@ use crate::language::texts::texts;
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::lines::Line as _;
 use crate::pages::editor::reader::FormReader;
-use crate::pages::editor::step::Context;
+use crate::pages::editor::step::EditorContext;
 
 texts! { struct Words {
     numbered: "Address {}", "Adresse {}";
@@ -21,9 +21,9 @@ texts! { struct Words {
 
 const LIST: &str = "subject.addresses";
 
-pub(super) fn groups(context: &Context<'_>, addresses: &[Address]) -> Vec<Group> {
-    let (language, words) = (context.visit.language, Words::of(context.visit.language));
-    context.items(LIST, [words.numbered, words.new], addresses, |at, address| {
+pub(super) fn groups(editor: &EditorContext<'_>, addresses: &[Address]) -> Vec<Group> {
+    let (language, words) = (editor.context.language, Words::of(editor.context.language));
+    editor.items(LIST, [words.numbered, words.new], addresses, |at, address| {
         let Address { street, city, region, postal_code, country, remark } = address.cloned().unwrap_or_default();
         let fields = [
             ("street", words.street, street),

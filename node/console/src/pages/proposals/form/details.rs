@@ -9,7 +9,7 @@ use crate::layout::parts::Choice;
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::lines::write;
 use crate::pages::editor::reader::FormReader;
-use crate::pages::editor::step::{Context, State};
+use crate::pages::editor::step::{EditorContext, State};
 use crate::records::case::{self, source_record};
 
 texts! { struct Words {
@@ -38,8 +38,8 @@ pub(super) fn identifiers_state(proposal: &Proposal) -> State {
     State::optional(counts == [0; 6] && it.gender.is_none() && it.craft.is_none())
 }
 
-pub(super) fn identifiers(context: &Context<'_>, proposal: &Proposal) -> Vec<Group> {
-    let (language, subject) = (context.visit.language, &proposal.subject);
+pub(super) fn identifiers(editor: &EditorContext<'_>, proposal: &Proposal) -> Vec<Group> {
+    let (language, subject) = (editor.context.language, &proposal.subject);
     let (words, labels) = (Words::of(language), case::Words::of(language));
     let lines = |name: &str, label: &str, hint, text: String| {
         Input::text(&format!("subject.{name}"), label, 2, text).hint(hint)
@@ -62,7 +62,7 @@ pub(super) fn identifiers(context: &Context<'_>, proposal: &Proposal) -> Vec<Gro
             inputs.push(Input::line(&format!("subject.craft.{name}"), &label, value.take().unwrap_or_default()));
         }
     }
-    let rows = [documents::groups(context, &subject.identifiers), addresses::groups(context, &subject.addresses)];
+    let rows = [documents::groups(editor, &subject.identifiers), addresses::groups(editor, &subject.addresses)];
     [Group::plain(inputs)].into_iter().chain(rows.into_iter().flatten()).collect()
 }
 
@@ -96,8 +96,8 @@ pub(super) fn further_state(proposal: &Proposal) -> State {
     )
 }
 
-pub(super) fn further(context: &Context<'_>, proposal: &Proposal) -> Vec<Group> {
-    let (language, subject) = (context.visit.language, &proposal.subject);
+pub(super) fn further(editor: &EditorContext<'_>, proposal: &Proposal) -> Vec<Group> {
+    let (language, subject) = (editor.context.language, &proposal.subject);
     let (words, labels) = (Words::of(language), case::Words::of(language));
     let mut inputs = vec![
         Input::text("subject.contacts", labels.contact, 2, write(language, &subject.contacts))
@@ -112,10 +112,10 @@ pub(super) fn further(context: &Context<'_>, proposal: &Proposal) -> Vec<Group> 
     if !choices.is_empty() {
         inputs.push(Input::many(LEAVE_OUT, words.leave_out, choices, []));
     }
-    let notes = context.items("subject.notes", [words.note, words.new_note], &subject.notes, |at, note| {
+    let notes = editor.items("subject.notes", [words.note, words.new_note], &subject.notes, |at, note| {
         vec![Input::text(at, words.note_text, 3, note.cloned().unwrap_or_default())]
     });
-    [Group::plain(inputs)].into_iter().chain(links::groups(context, &subject.links)).chain(notes).collect()
+    [Group::plain(inputs)].into_iter().chain(links::groups(editor, &subject.links)).chain(notes).collect()
 }
 
 pub(super) fn read_further(reader: &mut FormReader, proposal: &mut Proposal) {

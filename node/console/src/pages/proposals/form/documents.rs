@@ -8,7 +8,7 @@ use crate::layout::parts::Choice;
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::lines::Line as _;
 use crate::pages::editor::reader::FormReader;
-use crate::pages::editor::step::Context;
+use crate::pages::editor::step::EditorContext;
 
 texts! { struct Words {
     numbered: "Document {}", "Document {}";
@@ -40,9 +40,9 @@ const WHOLE_MIN_CHARS: usize = 6;
 /// The longest code of a register or a series, such as `HRB`.
 const CODE_MAX_CHARS: usize = 3;
 
-pub(super) fn groups(context: &Context<'_>, identifiers: &[Identifier]) -> Vec<Group> {
-    let (language, words) = (context.visit.language, Words::of(context.visit.language));
-    let mut groups = context.items(LIST, [words.numbered, words.new], identifiers, |at, it| {
+pub(super) fn groups(editor: &EditorContext<'_>, identifiers: &[Identifier]) -> Vec<Group> {
+    let (language, words) = (editor.context.language, Words::of(editor.context.language));
+    let mut groups = editor.items(LIST, [words.numbered, words.new], identifiers, |at, it| {
         let forged = it.is_some_and(Identifier::is_forged).then_some(FALSE_SCHEME);
         let line = |name: &str, label, text: Option<String>| {
             Input::line(&format!("{at}.{name}"), label, text.unwrap_or_default())

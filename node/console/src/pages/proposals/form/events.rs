@@ -5,7 +5,7 @@ use comity_core::records::proposal::{Proposal, SubjectEvent};
 use crate::language::texts::texts;
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::reader::FormReader;
-use crate::pages::editor::step::Context;
+use crate::pages::editor::step::EditorContext;
 use crate::records::case::event_cell;
 
 texts! { struct Words {
@@ -22,9 +22,9 @@ texts! { struct Words {
     reference: "Number of the case or document (optional)", "Numéro de l’affaire ou de l’acte (facultatif)";
 } }
 
-pub(super) fn groups(context: &Context<'_>, proposal: &Proposal) -> Vec<Group> {
-    let (language, words) = (context.visit.language, Words::of(context.visit.language));
-    let mut groups = context.items("events", [words.numbered, words.new], &proposal.events, |at, event| {
+pub(super) fn groups(editor: &EditorContext<'_>, proposal: &Proposal) -> Vec<Group> {
+    let (language, words) = (editor.context.language, Words::of(editor.context.language));
+    let mut groups = editor.items("events", [words.numbered, words.new], &proposal.events, |at, event| {
         let line =
             |name, label, text: Option<String>| Input::line(&format!("{at}.{name}"), label, text.unwrap_or_default());
         let kind = event.map_or("", |it| it.kind.as_str());

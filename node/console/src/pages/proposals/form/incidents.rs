@@ -14,7 +14,7 @@ use crate::layout::parts::{Cell, Choice};
 use crate::messages::problem::Problem;
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::reader::FormReader;
-use crate::pages::editor::step::Context;
+use crate::pages::editor::step::EditorContext;
 use crate::pages::editor::{marking, occurrence};
 use crate::records::case::incident_cell;
 use crate::server::request_context::RequestContext;
@@ -48,21 +48,21 @@ const RECORDED: &str = "recorded";
 const RECORDED_MAX: usize = 1_000;
 
 /// The incidents that can be cited. A partner's are not offered: only their originator may publish what they say.
-pub(crate) async fn recorded(visit: &RequestContext) -> Result<Vec<Record>, Problem> {
+pub(crate) async fn recorded(context: &RequestContext) -> Result<Vec<Record>, Problem> {
     let (mut incidents, _) =
-        Record::list(visit.node(), &RecordFilter::of_kind(RecordKind::Incident), RECORDED_MAX).await?;
-    incidents.retain(|it| it.originator == visit.person.member && !it.is_withdrawn_or_recalled());
+        Record::list(context.node(), &RecordFilter::of_kind(RecordKind::Incident), RECORDED_MAX).await?;
+    incidents.retain(|it| it.originator == context.person.member && !it.is_withdrawn_or_recalled());
     Ok(incidents)
 }
 
 /// The attacks that listed entries name. If the node cannot say, the page works without them.
-pub(crate) async fn listed(visit: &RequestContext) -> Vec<ListedAttack> {
-    if visit.node().row().voting { ListedAttack::list(visit.node()).await.unwrap_or_default() } else { Vec::new() }
+pub(crate) async fn listed(context: &RequestContext) -> Vec<ListedAttack> {
+    if context.node().row().voting { ListedAttack::list(context.node()).await.unwrap_or_default() } else { Vec::new() }
 }
 
-pub(super) fn groups(context: &Context<'_>, proposal: &Proposal) -> Vec<Group> {
-    let (language, words) = (context.visit.language, Words::of(context.visit.language));
-    let mut groups = context.items("incidents", [words.numbered, words.new], &proposal.incidents, |at, mention| {
+pub(super) fn groups(editor: &EditorContext<'_>, proposal: &Proposal) -> Vec<Group> {
+    let (language, words) = (editor.context.language, Words::of(editor.context.language));
+    let mut groups = editor.items("incidents", [words.numbered, words.new], &proposal.incidents, |at, mention| {
         let chosen = mention.iter().flat_map(|it| &it.roles).map(Slug::as_str);
         let usual = IncidentMention::ROLES;
         let roles = usual.into_iter().chain(chosen.clone().filter(|role| !usual.contains(role)));
@@ -73,8 +73,8 @@ pub(super) fn groups(context: &Context<'_>, proposal: &Proposal) -> Vec<Group> {
         inputs.push(Input::many(&format!("{at}.roles"), words.roles, roles, chosen));
         inputs
     });
-    let recorded = context.incidents.iter().map(|it| Choice::new(it.id.to_string(), language.record_title(it)));
-    let listed = context.attacks.iter().map(|it| Choice::new(&it.key, incident_cell(language, &it.mention).text));
+    let recorded = editor.incidents.iter().map(|it| Choice::new(it.id.to_string(), language.record_title(it)));
+    let listed = editor.attacks.iter().map(|it| Choice::new(&it.key, incident_cell(language, &it.mention).text));
     let mut selects = Vec::new();
     for (name, label, hint, offered) in [
         (LISTED, words.listed, words.listed_hint, Vec::from_iter(listed)),
@@ -87,7 +87,7 @@ pub(super) fn groups(context: &Context<'_>, proposal: &Proposal) -> Vec<Group> {
     }
     Group::fold(&mut groups, proposal.incidents.iter().map(|mention| incident_cell(language, mention).text));
     groups.insert(0, Group { begins_new: Some(PAGE), ..Group::plain(selects) });
-    groups.extend(events::groups(context, proposal));
+    groups.extend(events::groups(editor, proposal));
     groups
 }
 
@@ -119,26 +119,26 @@ fn add_attribution(reader: &FormReader, at: &str, mention: &mut IncidentMention)
 }
 
 /// The link to the proposal's marking, if the selected incident could not be cited.
-pub(crate) fn remedy(visit: &RequestContext, proposal: &Record) -> Option<Cell> {
-    let is_refused = visit.problem.as_ref()?.fields(visit.language).iter().any(|(field, _)| *field == RECORDED);
-    is_refused.then(|| marking::link(visit.language, proposal, &format!("{}?page={PAGE}", visit.path)))
+pub(crate) fn remedy(context: &RequestContext, proposal: &Record) -> Option<Cell> {
+    let is_refused = context.problem.as_ref()?.fields(context.language).iter().any(|(field, _)| *field == RECORDED);
+    is_refused.then(|| marking::link(context.language, proposal, &format!("{}?page={PAGE}", context.path)))
 }
 
 /// Cites the attack that was selected, if one was, with the roles and the finding of the new item.
 pub(crate) async fn cite(
-    context: &Context<'_>,
+    editor: &EditorContext<'_>,
     reader: &mut FormReader,
     proposal: &mut Proposal,
 ) -> Result<(), Problem> {
-    let visit = context.visit;
-    let words = Words::of(visit.language);
-    let selected = match (visit.typed(LISTED), visit.typed(RECORDED)) {
+    let context = editor.context;
+    let words = Words::of(context.language);
+    let selected = match (context.typed(LISTED), context.typed(RECORDED)) {
         ("", "") => return Ok(()),
         (key, "") => {
-            let found = context.attacks.iter().find(|attack| attack.key == key);
+            let found = editor.attacks.iter().find(|attack| attack.key == key);
             found.ok_or_else(|| Problem::field(LISTED, words.gone))?.mention.clone()
         }
-        ("", _) => selected_incident(context, proposal).await?,
+        ("", _) => selected_incident(editor, proposal).await?,
         _ => return Err(Problem::field(LISTED, words.two)),
     };
     let key = attack::key(&selected);
@@ -167,11 +167,11 @@ pub(crate) async fn cite(
 }
 
 /// What may be published of the ministry's own incident that was selected.
-async fn selected_incident(context: &Context<'_>, proposal: &Proposal) -> Result<IncidentMention, Problem> {
-    let (visit, words) = (context.visit, Words::of(context.visit.language));
+async fn selected_incident(editor: &EditorContext<'_>, proposal: &Proposal) -> Result<IncidentMention, Problem> {
+    let (context, words) = (editor.context, Words::of(editor.context.language));
     let gone = || Problem::field(RECORDED, words.gone);
-    let id = context.incidents.iter().find(|it| it.id.to_string() == visit.typed(RECORDED)).ok_or_else(gone)?.id;
-    let record = Record::get(visit.node(), id).await?;
+    let id = editor.incidents.iter().find(|it| it.id.to_string() == context.typed(RECORDED)).ok_or_else(gone)?.id;
+    let record = Record::get(context.node(), id).await?;
     let Ok(Document::Incident(incident)) = record.own_document() else { return Err(gone()) };
     // Otherwise colleagues who are not cleared for the incident would read of it in the proposal.
     if incident.marking.tier > proposal.marking.tier

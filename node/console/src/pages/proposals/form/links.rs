@@ -11,7 +11,7 @@ use crate::list::entry_search::{self, CHOICES_MAX, entry_number};
 use crate::messages::problem::Problem;
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::reader::FormReader;
-use crate::pages::editor::step::Context;
+use crate::pages::editor::step::EditorContext;
 use crate::pages::editor::step_page::THEN;
 use crate::records::links::end_cell;
 use crate::server::request_context::RequestContext;
@@ -51,13 +51,13 @@ const NEW_END: &str = "subject.links[new].end";
 const SEARCH: &str = "search";
 
 /// Reads the names of the linked entries, and searches for the name of a new link.
-pub(crate) async fn look_up(context: &mut Context<'_>, links: &[Link]) -> Result<(), Problem> {
-    let visit = context.visit;
-    context.linked = Entry::ends(visit.node(), links.iter().filter_map(Link::number).collect()).await?;
-    let ends = entry_search::ends(visit, visit.typed(NEW_NAME)).await?;
+pub(crate) async fn look_up(editor: &mut EditorContext<'_>, links: &[Link]) -> Result<(), Problem> {
+    let context = editor.context;
+    editor.linked = Entry::ends(context.node(), links.iter().filter_map(Link::number).collect()).await?;
+    let ends = entry_search::ends(context, context.typed(NEW_NAME)).await?;
     let numbers = Vec::from_iter(ends.iter().filter_map(|end| end.entry.clone()));
-    let entries = Entry::with_texts(visit.node(), &numbers).await?;
-    context.found = ends.into_iter().zip(entries.iter().map(|entry| particulars(visit.language, entry))).collect();
+    let entries = Entry::with_texts(context.node(), &numbers).await?;
+    editor.found = ends.into_iter().zip(entries.iter().map(|entry| particulars(context.language, entry))).collect();
     Ok(())
 }
 
@@ -70,17 +70,17 @@ fn particulars(language: Language, entry: &Entry) -> Vec<String> {
 }
 
 /// The link to the results, if the form was sent to search and not to be saved.
-pub(crate) fn search_results(visit: &RequestContext) -> Option<Cell> {
-    let is_search = visit.typed(THEN) == SEARCH;
-    is_search.then(|| Cell::link(Words::of(visit.language).results, format!("#{}", field_id(LIST))))
+pub(crate) fn search_results(context: &RequestContext) -> Option<Cell> {
+    let is_search = context.typed(THEN) == SEARCH;
+    is_search.then(|| Cell::link(Words::of(context.language).results, format!("#{}", field_id(LIST))))
 }
 
-pub(super) fn groups(context: &Context<'_>, links: &[Link]) -> Vec<Group> {
-    let (language, words) = (context.visit.language, Words::of(context.visit.language));
-    let mut groups = context.items(LIST, [words.numbered, words.new], links, |at, link| {
+pub(super) fn groups(editor: &EditorContext<'_>, links: &[Link]) -> Vec<Group> {
+    let (language, words) = (editor.context.language, Words::of(editor.context.language));
+    let mut groups = editor.items(LIST, [words.numbered, words.new], links, |at, link| {
         let (relation, name) = link.map_or(("", ""), |it| (it.relation.as_str(), it.name.as_str()));
         let field = format!("{at}.name");
-        let end = link.filter(|it| !it.has_name()).and_then(|it| context.linked.get(&it.number()?));
+        let end = link.filter(|it| !it.has_name()).and_then(|it| editor.linked.get(&it.number()?));
         let name = match end {
             Some(end) => Input::one(&field, words.name, vec![choice(language, name.to_owned(), end, &[])], name),
             None => Input::line(&field, words.name, name),
@@ -92,13 +92,13 @@ pub(super) fn groups(context: &Context<'_>, links: &[Link]) -> Vec<Group> {
         let relation = Input::term(language, &format!("{at}.relation"), words.relation, "relation", relation);
         vec![name, relation, from.hint(words.date_hint), until]
     });
-    if let Some(new) = groups.last_mut().filter(|_| context.visit.node().row().voting) {
-        let hint = match context.found.len() {
+    if let Some(new) = groups.last_mut().filter(|_| editor.context.node().row().voting) {
+        let hint = match editor.found.len() {
             0 => words.none,
             CHOICES_MAX.. => words.many,
             _ => "",
         };
-        new.inputs.insert(1, Input::one(NEW_END, words.who, candidates(context), "").hint(hint));
+        new.inputs.insert(1, Input::one(NEW_END, words.who, candidates(editor), "").hint(hint));
         new.buttons.insert(0, (SEARCH, words.search));
     }
     groups
@@ -110,9 +110,9 @@ fn choice(language: Language, value: String, end: &End, particulars: &[String]) 
 }
 
 /// The entries that were found, and the typed name by itself.
-fn candidates(context: &Context<'_>) -> Vec<Choice> {
-    let (language, name) = (context.visit.language, context.visit.typed(NEW_NAME));
-    let found = context
+fn candidates(editor: &EditorContext<'_>) -> Vec<Choice> {
+    let (language, name) = (editor.context.language, editor.context.typed(NEW_NAME));
+    let found = editor
         .found
         .iter()
         .filter_map(|(end, more)| Some(choice(language, end.entry.as_ref()?.to_string(), end, more)));
@@ -122,12 +122,12 @@ fn candidates(context: &Context<'_>) -> Vec<Choice> {
 }
 
 /// INVARIANT: a new link leads to an entry only if the person has chosen that by its name.
-pub(crate) fn ensure_chosen(context: &Context<'_>) -> Result<(), Problem> {
-    let (visit, words, candidates) = (context.visit, Words::of(context.visit.language), candidates(context));
-    match visit.typed(NEW_END) {
-        _ if visit.typed(NEW_NAME).is_empty() || !visit.node().row().voting => Ok(()),
+pub(crate) fn ensure_chosen(editor: &EditorContext<'_>) -> Result<(), Problem> {
+    let (context, words, candidates) = (editor.context, Words::of(editor.context.language), candidates(editor));
+    match context.typed(NEW_END) {
+        _ if context.typed(NEW_NAME).is_empty() || !context.node().row().voting => Ok(()),
         _ if candidates.is_empty() => Err(Problem::field(NEW_NAME, words.no_entry)),
-        "" if context.found.is_empty() => Ok(()),
+        "" if editor.found.is_empty() => Ok(()),
         chosen if candidates.iter().any(|it| it.value == chosen) => Ok(()),
         _ => Err(Problem::field(NEW_END, words.choose)),
     }

@@ -9,7 +9,7 @@ use crate::layout::parts::Choice;
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::lines;
 use crate::pages::editor::reader::FormReader;
-use crate::pages::editor::step::Context;
+use crate::pages::editor::step::EditorContext;
 
 texts! { struct Words {
     kind: "Type of subject", "Catégorie";
@@ -107,8 +107,8 @@ pub(crate) fn default_title(subject: &Subject) -> String {
     subject.primary_name().chars().take(Proposal::TITLE_MAX_CHARS).collect()
 }
 
-pub(super) fn groups(context: &Context<'_>, proposal: &Proposal) -> Vec<Group> {
-    let (language, words, subject) = (context.visit.language, Words::of(context.visit.language), &proposal.subject);
+pub(super) fn groups(editor: &EditorContext<'_>, proposal: &Proposal) -> Vec<Group> {
+    let (language, words, subject) = (editor.context.language, Words::of(editor.context.language), &proposal.subject);
     let others = Sort::ALL.map(|sort| {
         let [name, label, hint] = sort.field(language);
         Input::text(name, label, 2, lines::write(language, &sort.among(&subject.names))).hint(hint)

@@ -9,7 +9,7 @@ use crate::language::texts::texts;
 use crate::layout::parts::Choice;
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::reader::FormReader;
-use crate::pages::editor::step::{Context, State};
+use crate::pages::editor::step::{EditorContext, State};
 
 texts! { struct Words {
     involvement: "How is the subject involved with chemical weapons?", "Quelle est l’implication de la personne ou de l’entité en matière d’armes chimiques ?";
@@ -42,8 +42,8 @@ pub(crate) fn state(proposal: &Proposal) -> State {
     if proposal.public_part().check_case().is_ok() { State::Completed } else { State::Incomplete }
 }
 
-pub(super) fn groups(context: &Context<'_>, proposal: &Proposal) -> Vec<Group> {
-    let (language, words) = (context.visit.language, Words::of(context.visit.language));
+pub(super) fn groups(editor: &EditorContext<'_>, proposal: &Proposal) -> Vec<Group> {
+    let (language, words) = (editor.context.language, Words::of(editor.context.language));
     let involvement = Involvement::ALL.map(|it| Choice::new(it.as_str(), language.term("involvement", it.as_str())));
     let sought = proposal.measures.iter().map(|measure| measure.kind.as_str());
     let kinds = USUAL.into_iter().chain(sought.clone().filter(|kind| !USUAL.contains(kind)));
@@ -67,7 +67,7 @@ pub(super) fn groups(context: &Context<'_>, proposal: &Proposal) -> Vec<Group> {
         Input::text("statement_of_case", words.statement, 12, text).hint(hint),
         Input::many("measures", words.measures, measures, sought),
     ]);
-    [case].into_iter().chain(translations::groups(context, proposal)).collect()
+    [case].into_iter().chain(translations::groups(editor, proposal)).collect()
 }
 
 pub(super) fn read(reader: &mut FormReader, proposal: &mut Proposal) {

@@ -7,7 +7,7 @@ use crate::language::Language;
 use crate::language::texts::texts;
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::reader::FormReader;
-use crate::pages::editor::step::Context;
+use crate::pages::editor::step::EditorContext;
 
 texts! { struct Words {
     original: "Language of the statement (optional)", "Langue de l’exposé des motifs (facultatif)";
@@ -24,13 +24,13 @@ texts! { struct Words {
     no_text: "Enter the translation.", "Saisissez la traduction.";
 } }
 
-pub(super) fn groups(context: &Context<'_>, proposal: &Proposal) -> Vec<Group> {
-    let (language, words) = (context.visit.language, Words::of(context.visit.language));
+pub(super) fn groups(editor: &EditorContext<'_>, proposal: &Proposal) -> Vec<Group> {
+    let (language, words) = (editor.context.language, Words::of(editor.context.language));
     let input = |field: &str, label, code: Option<&Slug>| {
         let code = code.map_or("", Slug::as_str);
         Input::line(field, label, language.known_term("language", code).unwrap_or(code)).hint(words.hint)
     };
-    let mut groups = context.items("translations", [words.numbered, words.new], &proposal.translations, |at, it| {
+    let mut groups = editor.items("translations", [words.numbered, words.new], &proposal.translations, |at, it| {
         let text = it.map_or("", |it| it.statement_of_case.as_str());
         vec![
             input(&format!("{at}.language"), words.language, it.map(|it| &it.language)),
