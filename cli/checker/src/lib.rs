@@ -4,7 +4,6 @@
 //! every verdict to the crates that the commands use. It has no clock, and reads through `comity_system::fs` only.
 
 mod card;
-mod desk;
 mod memory_file;
 mod proofs;
 mod role;
@@ -12,5 +11,6 @@ mod screening;
 #[cfg(test)]
 mod tests;
 mod worker;
+mod workspace;
 
 pub use self::worker::{Checker, mount};

@@ -14,9 +14,9 @@ use tempfile::TempDir;
 use comity_verdict::Tone;
 
 use crate::card::Card;
-use crate::desk::{Desk, GivenFiles, NO_LIST};
 use crate::proofs::{NO_MEMORY, ONLY_PROOF};
 use crate::screening::Whom;
+use crate::workspace::{Desk, GivenFiles, NO_LIST};
 
 const OFAC: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../import/samples/ofac-csv");
 

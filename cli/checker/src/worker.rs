@@ -8,7 +8,7 @@ use std::time::{Duration, SystemTime};
 use comity_core::Timestamp;
 use wasm_bindgen::prelude::{JsError, wasm_bindgen};
 
-use crate::desk::Desk;
+use crate::workspace::Desk;
 
 #[wasm_bindgen]
 extern "C" {

@@ -14,7 +14,7 @@ mod offline;
 mod parts;
 mod person;
 mod reconcile;
-mod remembered;
+mod remembered_heads;
 mod report;
 mod sections;
 mod segments;

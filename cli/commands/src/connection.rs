@@ -2,7 +2,7 @@
 
 pub(crate) mod client_errors;
 pub(crate) mod context;
-pub(crate) mod following;
 pub(crate) mod refusal;
+pub(crate) mod resuming_stream;
 pub(crate) mod session;
 pub(crate) mod wire;

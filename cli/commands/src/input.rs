@@ -3,5 +3,5 @@
 pub(crate) mod id_file;
 pub(crate) mod selection;
 pub(crate) mod short_ids;
+pub(crate) mod time_argument;
 pub(crate) mod typed;
-pub(crate) mod when;

@@ -3,12 +3,12 @@
 mod attacks;
 pub(crate) mod ballot;
 mod catalog;
-mod chosen;
 pub(crate) mod consequences;
 mod delist;
 pub(crate) mod delisting;
 mod diff;
 mod entries;
+mod entry_selection;
 mod erase_texts;
 pub(crate) mod export;
 mod history;
@@ -39,7 +39,7 @@ use comity_offline::page::Page;
 pub(crate) use self::entries::get as entry;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
-use crate::input::when;
+use crate::input::time_argument;
 
 /// The verbs of `comity list`.
 #[derive(Debug, Clone, Subcommand)]
@@ -268,7 +268,7 @@ async fn status(session: &mut Session<'_>) -> Result<(), Failure> {
         page.field("commands", format!("{}, of which {} agreed", view.commands, view.agreed_commands));
         page.field("cosigned by", format!("{} ({} are needed)", joined(&view.cosigners, ", "), view.cosigners_needed));
         page.field("missing", joined(&view.cosigners_missing, ", "));
-        page.field("list time", when::local(view.list_time));
+        page.field("list time", time_argument::local(view.list_time));
         page.field("rules version", view.rules_version.to_string());
         page.field("leader", view.leader.as_ref().map_or("none is known", |leader| leader.as_str()));
         crate::node::quorum::add_lines(&mut page, view.quorum.as_ref());

@@ -2,7 +2,7 @@
 
 mod copy;
 mod erase;
-pub(crate) mod remains;
+pub(crate) mod erasure_residue;
 mod search;
 
 use clap::Subcommand;

@@ -1,7 +1,6 @@
 //! Records: what the nouns `proposal`, `incident`, `evidence`, `opinion` and `inquiry` have in common.
 
 pub(crate) mod changes;
-mod chosen;
 pub(crate) mod documents;
 pub mod draft_file;
 pub(crate) mod drafts;
@@ -16,6 +15,7 @@ pub(crate) mod marking;
 pub(crate) mod opinion;
 pub(crate) mod own_spreadsheet;
 pub(crate) mod proposal;
+mod proposal_selection;
 mod tabling;
 pub(crate) mod view;
 mod withdrawing;
@@ -40,7 +40,7 @@ use crate::approvals::approve;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 use crate::connection::wire;
-use crate::input::when::Until;
+use crate::input::time_argument::Until;
 use crate::sharing::party_groups;
 
 /// The records to share, and with whom.

@@ -9,9 +9,9 @@ use comity_system::parallel::map_in_parallel;
 
 use crate::error::{PublishError, at};
 use crate::files::{INDEX, PROOF};
+use crate::folder_state::{KnownFolder, Time, modified};
+use crate::hashing_writer::sha256_of;
 use crate::index::Index;
-use crate::known::{KnownFolder, Time, modified};
-use crate::measured::sha256_of;
 use crate::pages::{PAGES, PAGES_MAX_BYTES, SitePages};
 use crate::proven::ProvenList;
 use crate::reading::{INDEX_MAX_BYTES, first_special_file, read};

@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 use crate::delta::Tally;
 use crate::edition::Edition;
 use crate::files::{INDEX, Part};
-use crate::measured::SizeAndHash;
+use crate::hashing_writer::SizeAndHash;
 use crate::proven::ProvenList;
 
 /// How many files are written in parallel, so that one is made while another waits for the disk.

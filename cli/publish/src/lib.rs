@@ -18,10 +18,10 @@ mod error;
 mod feed;
 mod files;
 mod ftm;
+mod hashing_writer;
 mod index;
 mod lines;
 mod link_history;
-mod measured;
 mod names;
 mod newer;
 mod pages;
@@ -51,9 +51,9 @@ mod exchange;
 #[cfg(unix)]
 mod folder;
 #[cfg(unix)]
-mod followed;
+mod folder_state;
 #[cfg(unix)]
-mod known;
+mod incremental;
 #[cfg(unix)]
 mod part;
 #[cfg(unix)]
@@ -76,8 +76,8 @@ pub use self::workbook::CELL_MAX_UNITS;
 #[cfg(unix)]
 pub use self::{
     folder::{How, Pages, PublishResult, RenderCounts, publish, publish_after},
-    followed::{FollowedFolder, FollowedList},
-    known::KnownFolder,
+    folder_state::KnownFolder,
+    incremental::{FollowedFolder, FollowedList},
     part::stable_path,
 };
 #[cfg(not(target_family = "wasm"))]

@@ -4,8 +4,8 @@ use std::fs::File;
 use std::path::{Path, PathBuf};
 
 use crate::before::OldFolder;
+use crate::folder_state::{KnownFolder, Time};
 use crate::index::Index;
-use crate::known::{KnownFolder, Time};
 use crate::pages::SitePages;
 use crate::part::Part;
 use crate::pieces::PiecesOfFiles;

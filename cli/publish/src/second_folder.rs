@@ -9,7 +9,7 @@ use comity_core::values::canonical::Hex32;
 use comity_system::parallel::map_in_parallel;
 
 use crate::error::PublishError;
-use crate::known::{folders_of, state};
+use crate::folder_state::{folders_of, state};
 use crate::pages::SitePages;
 use crate::part::Part;
 

@@ -15,8 +15,8 @@ use serde::Deserialize;
 
 use crate::edition::Edition;
 use crate::files::{INDEX, PROOF};
+use crate::hashing_writer::{HashingWriter, PIECE_BYTES, SizeAndHash, sha256_of};
 use crate::index::Index;
-use crate::measured::{HashingWriter, PIECE_BYTES, SizeAndHash, sha256_of};
 use crate::pages::{InvalidPages, PAGES, PAGES_MAX_BYTES, SitePages};
 use crate::pieces::Pieces;
 use crate::proven::ProvenList;

@@ -19,7 +19,7 @@ use tokio::time::Instant;
 use tokio_util::sync::{CancellationToken, WaitForCancellationFutureOwned};
 use tonic::transport::server::Connected;
 
-use crate::tally::{Counts, Tally};
+use crate::call_counts::{Counts, Tally};
 
 /// How long a connection may live. Streams within it end when it does.
 #[derive(Debug, Clone)]

@@ -14,8 +14,8 @@ use tonic::transport::Server;
 use tonic::transport::server::TcpConnectInfo;
 use tower::util::{MapRequestLayer, MapResponseLayer};
 
+use crate::call_counts::{Tally, record_connections};
 use crate::serve::{LAST_RECORDS_TIMEOUT, ListenerParts};
-use crate::tally::{Tally, record_connections};
 
 /// Its RPCs, with their names in the access log.
 const RPCS: [(&str, &str); 3] = [

@@ -25,11 +25,11 @@ use tonic::{Code, Status};
 use tonic_types::StatusExt as _;
 use tower::{Layer, Service};
 
-use crate::asked_for::RequestPrefix;
 use crate::caller::{AccessScope, Caller};
 use crate::connection::ConnectionInfo;
-use crate::reading;
+use crate::read_consistency;
 use crate::recorded_stream::RecordedStream;
+use crate::request_ids::RequestPrefix;
 use crate::revocations::Revocations;
 use crate::standard;
 use crate::status;
@@ -328,7 +328,7 @@ impl AccessLayerState {
         S::Future: Send,
     {
         let rpc = call.rpc;
-        let reading = match rpc.reads_list.then(|| reading::asked(request.headers())).transpose() {
+        let reading = match rpc.reads_list.then(|| read_consistency::asked(request.headers())).transpose() {
             Ok(reading) => reading,
             Err(refusal) => return refusal.into_http(),
         };
@@ -338,7 +338,7 @@ impl AccessLayerState {
         let answered = async {
             let age = match reading {
                 None => None,
-                Some(reading) => match reading::begin(&self.node, reading).await {
+                Some(reading) => match read_consistency::begin(&self.node, reading).await {
                     Ok(age) => age,
                     Err(refusal) => return refusal.into_http(),
                 },
@@ -351,7 +351,7 @@ impl AccessLayerState {
                 Ok(answer) => answer,
                 Err(never) => match never {},
             };
-            reading::add_age_header(&mut answer, age);
+            read_consistency::add_age_header(&mut answer, age);
             answer
         };
         // A stream outlives this deadline and this permit. It has its own limit, and ends with its connection.

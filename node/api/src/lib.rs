@@ -3,7 +3,7 @@
 //!
 //! Depends on app, identity and proto. It has no rules of the domain: core and policy decide what is allowed.
 
-mod asked_for;
+mod call_counts;
 mod caller;
 mod comparing;
 mod connection;
@@ -13,14 +13,16 @@ mod digest_cosigning;
 mod exchange;
 mod greeting;
 mod health;
+mod idempotency;
 mod in_process;
 mod layer;
 mod paging;
 mod probe;
 mod quota;
-mod reading;
+mod read_consistency;
 mod recorded_stream;
-mod repeated;
+mod refused_handshakes;
+mod request_ids;
 mod revocations;
 mod roster;
 mod roster_fetching;
@@ -28,12 +30,11 @@ mod serve;
 mod services;
 mod standard;
 pub mod status;
-mod strangers;
 pub mod table;
-mod tally;
 mod typed_id;
 mod witnessing;
 
+pub use call_counts::Tally;
 pub use caller::{AccessScope, Caller};
 pub use connection::{ConnectionInfo, Lifetime, LiveConnections, ServedConnection};
 pub use cosigning::cosign_forever;
@@ -46,11 +47,10 @@ pub use in_process::InProcess;
 pub use layer::{Access, AccessLayer};
 pub use probe::{Probe, ProbeFailure, probe};
 pub use quota::Quota;
-pub use reading::{AGE_HEADER, READ_HEADER};
+pub use read_consistency::{AGE_HEADER, READ_HEADER};
+pub use refused_handshakes::RefusedHandshakeQuota;
 pub use revocations::Revocations;
 pub use roster::{follow_roster, trust_roster};
 pub use roster_fetching::fetch_rosters_forever;
 pub use serve::{ListenerLimits, ListenerParts};
-pub use strangers::RefusedHandshakeQuota;
-pub use tally::Tally;
 pub use witnessing::{confirm_late, confirm_log, offer_head_with_timeout, witness_forever};

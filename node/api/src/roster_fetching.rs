@@ -17,7 +17,7 @@ use tokio_util::sync::CancellationToken;
 use tonic::Status;
 use tonic::transport::Channel;
 
-use crate::reading::ROSTER_UNCONFIRMED;
+use crate::read_consistency::ROSTER_UNCONFIRMED;
 use crate::serve::MESSAGE_MAX_BYTES;
 
 /// The time between two calls, each to another member.

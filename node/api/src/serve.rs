@@ -20,14 +20,14 @@ use tokio_util::sync::CancellationToken;
 use tonic::service::Routes;
 use tonic::transport::Server;
 
+use crate::call_counts::{Tally, record_connections};
 use crate::connection::{LiveConnections, ServedConnection};
 use crate::in_process::InProcess;
 use crate::layer::AccessLayer;
+use crate::refused_handshakes::{RefusedHandshakeQuota, record_refused};
 use crate::revocations::Revocations;
 use crate::services;
 use crate::standard::with_reflection;
-use crate::strangers::{RefusedHandshakeQuota, record_refused};
-use crate::tally::{Tally, record_connections};
 
 /// The largest message either way, in bytes: a page, or a document and its envelope.
 pub(crate) const MESSAGE_MAX_BYTES: usize = 8 * 1024 * 1024;

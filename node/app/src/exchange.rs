@@ -2,7 +2,7 @@
 
 mod decide;
 mod decision;
-pub(crate) mod held;
+pub(crate) mod holder_proofs;
 mod inactive;
 mod loss_warnings;
 mod page_fill;

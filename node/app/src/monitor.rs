@@ -1,7 +1,7 @@
 //! Warnings for administrators: expiring certificates, files that could not be reloaded, and partners' clocks and
 //! connections.
 
-pub(crate) mod ends;
+pub(crate) mod expiries;
 pub(crate) mod fetches;
 mod following;
 pub(crate) mod greetings;
@@ -24,7 +24,7 @@ use tokio::sync::watch;
 use tokio::time::Instant;
 
 use crate::members::Members;
-use crate::monitor::ends::{DAY_S, Ends, Expiries};
+use crate::monitor::expiries::{DAY_S, Ends, Expiries};
 use crate::monitor::fetches::{FailingFetches, Fetch};
 use crate::monitor::greetings::{CLOCKS_APART_MAX, Greeting, GreetingFailure, Greetings, Moment, PartnerConnection};
 use crate::monitor::quorum::Quorum;

@@ -27,6 +27,7 @@ use crate::delistings::Delistings;
 use crate::dossiers::Dossiers;
 use crate::error::{AppError, InternalError};
 use crate::exchange::{Exchange, ExchangeSettings};
+use crate::idempotency::{self, CallStart};
 use crate::inquiries::Inquiries;
 use crate::members::{Keys, Members};
 use crate::monitor::NodeMonitor;
@@ -38,7 +39,6 @@ use crate::recalls::Recalls;
 use crate::records::feed::{Encode, RecordFeed};
 use crate::records::services::RecordServices;
 use crate::reminders::Reminders;
-use crate::repeated::{self, CallStart};
 use crate::rollback_check::RollbackCheck;
 use crate::stand_ins::StandIns;
 use crate::tasks::{self, Tasks};
@@ -295,7 +295,7 @@ impl Node {
     /// The same request is still running, or the store cannot be read.
     #[boxed]
     pub async fn begin_call(&self, author: &SpiffeId, request_id: String) -> Result<CallStart, AppError> {
-        repeated::begin(&self.store, author, RequestKind::Other, request_id).await
+        idempotency::begin(&self.store, author, RequestKind::Other, request_id).await
     }
 
     /// Ends all watches, so that a shutdown need not wait for them.

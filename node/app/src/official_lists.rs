@@ -2,6 +2,7 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
+mod cache;
 mod corrections;
 mod deciding;
 mod dismissals;
@@ -12,7 +13,6 @@ pub(crate) mod gap_drafts;
 pub(crate) mod gap_report;
 pub(crate) mod gaps;
 mod indexing;
-mod kept;
 pub(crate) mod matches;
 mod measure_drafts;
 mod measure_replacements;
@@ -100,7 +100,7 @@ pub struct Fields {
     ballot_batches: BallotBatches,
     ballot_cautions: BallotCautions,
     approvals: Approvals,
-    kept: tokio::sync::Mutex<Option<Arc<kept::JoinedSubjects>>>,
+    kept: tokio::sync::Mutex<Option<Arc<cache::JoinedSubjects>>>,
     pairs: Arc<tokio::sync::Mutex<KeptPairs>>,
     /// Whether anybody has asked for all pairs since the start. Then an import renews those outside the scope, too.
     has_asked_for_all_pairs: AtomicBool,

@@ -14,8 +14,8 @@ mod groups;
 pub(crate) mod paused;
 pub(crate) mod releases;
 mod shared;
+pub(crate) mod simulation;
 pub(crate) mod terms;
-pub(crate) mod trials;
 mod unconfirmed;
 
 use std::collections::{BTreeMap, BTreeSet};

@@ -2,7 +2,7 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
-mod told;
+mod sent;
 mod waiting;
 
 use std::collections::BTreeSet;
@@ -13,7 +13,7 @@ use tokio::time::Instant;
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::reminders::told::{DueItems, SentReminders};
+use crate::reminders::sent::{DueItems, SentReminders};
 use crate::reminders::waiting::PendingItem;
 use crate::service::app_service;
 use crate::tasks::{COMPARISON_WAIT, Tasks};

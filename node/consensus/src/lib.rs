@@ -37,7 +37,7 @@ pub use log_store::{AccessLogMark, OpenLogError, WitnessedHead};
 pub use members::roster_file::RosterRefused;
 pub use members::roster_standing::RosterStanding;
 pub use reads::read::{Observes, ReadError};
-pub use reads::unheard::Unheard;
+pub use reads::unreachable_nodes::Unheard;
 pub use replication::server::PeerConsensus;
 pub use state::applied::Position;
 pub use state::replay::ReplayError;

@@ -3,4 +3,4 @@
 pub(crate) mod list_age;
 pub(crate) mod read;
 pub(crate) mod read_index;
-pub(crate) mod unheard;
+pub(crate) mod unreachable_nodes;

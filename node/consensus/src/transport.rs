@@ -1,9 +1,9 @@
 //! Connections to the other nodes, direct or relayed, and the form of messages on them.
 
 pub(crate) mod bandwidth;
+pub(crate) mod idle_timeout;
 pub(crate) mod peers;
 pub mod relayed;
 pub(crate) mod route;
 pub(crate) mod sender;
-pub(crate) mod watched_line;
 pub(crate) mod wire;

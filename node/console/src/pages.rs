@@ -1,7 +1,6 @@
 //! All pages, in one file for each subject. To add a page, add a row to the `PAGES` of its subject. Nothing changes here.
 
 pub(crate) mod approvals;
-mod asked;
 mod audit;
 mod ballots;
 mod batches;
@@ -24,6 +23,7 @@ mod navigation;
 mod news;
 mod official_lists;
 mod partners;
+mod pending_requests;
 mod personal_data;
 mod proposals;
 mod recalls;

@@ -1,8 +1,8 @@
 //! Describes records and their subjects, for the pages that show them.
 
 pub(crate) mod case;
-pub(crate) mod gist;
 pub(crate) mod inquiry_facts;
 pub(crate) mod links;
 pub(crate) mod record_words;
+pub(crate) mod summary;
 pub(crate) mod translations;

@@ -16,5 +16,5 @@ pub(crate) mod refused_page;
 pub(crate) mod request_context;
 pub(crate) mod routes;
 pub(crate) mod secrets;
-pub(crate) mod shared;
 pub(crate) mod sign_in;
+pub(crate) mod state;

@@ -21,7 +21,7 @@ use crate::messages::problem::Problem;
 use crate::server::guard::CheckedRequest;
 use crate::server::request_context::{REQUEST_ID, TOKEN};
 use crate::server::secrets::FormOf;
-use crate::server::shared::ConsoleState;
+use crate::server::state::ConsoleState;
 use crate::tour::tour_stops::{Arrival, BankResult, Detour, Scene, TourRequest};
 
 texts! { struct Words {

@@ -21,7 +21,7 @@ use crate::connect_error::is_no_node;
 use crate::first_failure::{ErrorKeepingStream, FirstFailure};
 use crate::handshake;
 use crate::proxy::{Proxy, ProxyProblem, host_of};
-use crate::shared::SharedCredentials;
+use crate::replaceable::SharedCredentials;
 use crate::tls::{TlsSetupError, client_config};
 use crate::verifier::Expectation;
 

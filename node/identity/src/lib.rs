@@ -11,7 +11,6 @@
 
 pub mod acceptor;
 pub mod anchors;
-mod bounded;
 pub mod browser;
 mod causes;
 pub mod certificate;
@@ -21,6 +20,7 @@ pub mod connector;
 pub mod credentials;
 pub mod decision_key;
 pub mod dns;
+mod expiring_connection;
 mod explain;
 mod first_failure;
 mod handshake;
@@ -33,8 +33,8 @@ mod provider;
 mod proxy;
 pub mod public_key;
 mod refusal;
+pub mod replaceable;
 pub mod revocation;
-pub mod shared;
 pub mod signing_key;
 pub mod tls;
 pub mod token;
@@ -47,12 +47,12 @@ mod socket;
 
 pub use acceptor::{Acceptor, AcceptorLimits, Connection, ConnectionPermit, RefusedHandshake, RefusedHandshakes};
 pub use anchors::{InvalidTrust, MemberAnchors, SharedTrust, TrustStore};
-pub use bounded::ExpiringConnection;
 pub use causes::{causes, root_cause, with_causes};
 pub use chain::ChainError;
 pub use connector::{ConnectError, ConnectorLimits, MemberConnector};
 pub use credentials::{Credentials, CredentialsError};
 pub use dns::{DnsCredentials, DnsName};
+pub use expiring_connection::ExpiringConnection;
 pub use explain::{
     explain_tls_error, far_certificate_has_expired, own_certificate_was_out_of_date, own_certificate_was_revoked,
     refused_certificate,
@@ -63,6 +63,6 @@ pub use peer::Peer;
 pub use pki::{Authority, IssuedCertificate, PkiError};
 pub use proxy::{InvalidProxy, Proxy, ProxyProblem};
 pub use refusal::{PresentedCertificate, RefusedCertificate};
-pub use shared::{SharedCredentials, SharedDnsCredentials};
+pub use replaceable::{SharedCredentials, SharedDnsCredentials};
 pub use signing_key::{SigningKeyError, SigningKeyFile};
 pub use verifier::{Expectation, ExpectedMembers, MemberVerifier};

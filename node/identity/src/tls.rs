@@ -15,7 +15,7 @@ pub use crate::provider::crypto_provider;
 pub use rustls::ServerConfig;
 
 use crate::anchors::SharedTrust;
-use crate::shared::{SharedCredentials, SharedDnsCredentials};
+use crate::replaceable::{SharedCredentials, SharedDnsCredentials};
 use crate::verifier::{Expectation, MemberVerifier};
 
 /// The only application protocol.

@@ -4,8 +4,8 @@
 //! out. Carrying out an action twice has the same effect as once. So if a crash interrupts one, it becomes `pending` again when the store
 //! is opened, and a second approval completes it.
 
-pub mod answered;
 pub(crate) mod erasing;
+pub mod idempotency;
 mod items;
 mod listing;
 mod outcome;

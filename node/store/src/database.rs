@@ -4,7 +4,6 @@ pub(crate) mod backend;
 pub mod changes;
 pub(crate) mod columns;
 pub(crate) mod database_files;
-pub(crate) mod deleted;
 pub(crate) mod identity;
 pub(crate) mod incremental_vacuum;
 pub(crate) mod lease;
@@ -19,6 +18,7 @@ pub(crate) mod server;
 pub(crate) mod sessions;
 pub(crate) mod space;
 pub(crate) mod sql;
+pub(crate) mod wal_cleanup;
 #[cfg(feature = "testing")]
 pub mod write_faults;
 

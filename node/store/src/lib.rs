@@ -33,7 +33,7 @@ mod open_error;
 mod test_store;
 
 pub use approvals::Approvals;
-pub use approvals::answered::AnsweredCalls;
+pub use approvals::idempotency::AnsweredCalls;
 pub use audit::access_log::{AccessLog, AccessLogError};
 pub use audit::witness::Witness;
 pub use backup::contents::{Contents, contents};

@@ -13,7 +13,7 @@ use tokio::sync::watch;
 
 use crate::approvals;
 use crate::approvals::Approvals;
-use crate::approvals::answered::AnsweredCalls;
+use crate::approvals::idempotency::AnsweredCalls;
 use crate::approvals::ticks::Ticks;
 use crate::audit::access_log::AccessLog;
 use crate::audit::used_keys::UsedKeys;

@@ -9,7 +9,7 @@ pub(crate) mod dossier;
 mod item_page;
 mod list;
 mod outcome;
-mod seen;
+mod seen_versions;
 mod shown_items;
 mod staff;
 mod status;
@@ -203,7 +203,7 @@ async fn withdraw(session: &mut Session<'_>, id: String) -> Result<(), Failure> 
     let node = session.node().await?;
     let id = full_id(&node, id).await?;
     let view = Approval::withdraw(&node, &id).await.map_err(|error| about(&id).refused(error))?;
-    seen::forget(session, &id);
+    seen_versions::forget(session, &id);
     let late_effect = view.late_effect.map(|_| format!("\n{}", clean(&outcome::in_words(&view)))).unwrap_or_default();
     session.output.show(&view, |_| format!("{id}  withdrawn: {}{late_effect}", clean(&summary::of(&view))))
 }
@@ -244,7 +244,7 @@ async fn show(
     refused: Option<&(DelistingRequest, String)>,
 ) -> Result<(), Failure> {
     let to_sign = view.to_sign(node).explained()?;
-    seen::remember(session, &view);
+    seen_versions::remember(session, &view);
     let is_pending = view.state == ApprovalState::Pending;
     let over = why_not_approvable(&view).filter(|_| is_pending);
     let must_wait = view.cautions.iter().any(|it| it.code.as_ref().is_some_and(CautionCode::will_pass));
@@ -354,7 +354,7 @@ async fn approve(session: &mut Session<'_>, id: String, strike: &[String], yes: 
     let approval = get(&node, &id).await?;
     // Whoever may not approve it learns that from the node, and need not read it first.
     if approval.state == ApprovalState::Pending && !approval.is_by(node.caller()) {
-        seen::ensure_shown(session, &approval).map_err(|failure| strike::repeat_in(failure, &id, strike))?;
+        seen_versions::ensure_shown(session, &approval).map_err(|failure| strike::repeat_in(failure, &id, strike))?;
         // Before a signature, the question is about the command that is signed.
         if asks && !approval.needs_signature() {
             let without = if strike.is_empty() { String::new() } else { format!(", without {}", strike.join(", ")) };
@@ -432,7 +432,7 @@ async fn add_signature(node: &Node, id: &ApprovalId, signature: &EnvelopeSignatu
 }
 
 fn report_decided(session: &mut Session<'_>, view: Approval) -> Result<(), Failure> {
-    seen::forget(session, &view.id);
+    seen_versions::forget(session, &view.id);
     let words = outcome::in_words(&view);
     session.output.show(&view, |_| {
         let outcome = if words.is_empty() { String::new() } else { format!("\n{}", clean(&words)) };

@@ -17,7 +17,7 @@ use serde::Serialize;
 
 use crate::connection::session::Session;
 use crate::input::selection::Limit;
-use crate::input::when;
+use crate::input::time_argument;
 
 /// The arguments of `comity tasks`.
 #[derive(Debug, Clone, Args)]
@@ -120,12 +120,12 @@ fn describe(page: &mut Page, TaskView { task, command, tick_command }: &TaskView
     page.field("about", if what.is_empty() { about } else { format!("{about}: {}", one_line(what)) });
     page.field("marking", &task.banner);
     if let Some(deadline) = task.deadline(&TimeZone::system()) {
-        let due = task.due_day.map_or_else(|| when::minute(Some(deadline)), |day| day.to_string());
+        let due = task.due_day.map_or_else(|| time_argument::minute(Some(deadline)), |day| day.to_string());
         let overdue = if deadline <= Timestamp::now() { ", overdue" } else { "" };
         page.field(if is_many { "first due" } else { "due" }, format!("{due}{overdue}"));
     }
     if let Some(by) = &task.ticked_by {
-        page.field("ticked off", format!("by {}, {}", by.name(), when::minute(task.tick_time)));
+        page.field("ticked off", format!("by {}, {}", by.name(), time_argument::minute(task.tick_time)));
     }
     page.command("next", command);
     let label = match task.tick() {

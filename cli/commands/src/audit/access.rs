@@ -12,7 +12,7 @@ use super::from_files::look_for_ends_in_files;
 use super::walk::{Reach, invalid, walk};
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
-use crate::input::when;
+use crate::input::time_argument;
 
 /// The heading of the calls that have only their first leaf.
 pub(super) const UNFINISHED: &str = "Begun, with no recorded end: it may have taken effect";
@@ -57,7 +57,7 @@ async fn look_for_ends(
 
 /// The number of accesses and the times of the first and the last, as three cells of a table.
 pub(super) fn cells(seen: &Occurrences) -> [String; 3] {
-    [seen.times.to_string(), when::stated(seen.first.to_jiff()), when::stated(seen.last.to_jiff())]
+    [seen.times.to_string(), time_argument::stated(seen.first.to_jiff()), time_argument::stated(seen.last.to_jiff())]
 }
 
 #[cfg(test)]

@@ -15,8 +15,8 @@ use super::access::each;
 use super::filter::{Filter, Period};
 use super::sections::Sections;
 use crate::connection::session::Session;
+use crate::input::time_argument::{self, Last, TimeArgument};
 use crate::input::typed;
-use crate::input::when::{self, Last, TimeArgument};
 
 /// How many new keys are printed. JSON has more.
 const KEYS_SHOWN: usize = 20;
@@ -99,8 +99,8 @@ fn page(found: &Anomalies, style: &Style) -> String {
     for finding in &found.findings {
         page.line("");
         page.line(&format!("{}  {}", finding.rule, finding.in_words()));
-        page.line(&format!("  from    {}", when::stated(finding.from.to_jiff())));
-        page.line(&format!("  to      {}", when::stated(finding.to.to_jiff())));
+        page.line(&format!("  from    {}", time_argument::stated(finding.from.to_jiff())));
+        page.line(&format!("  to      {}", time_argument::stated(finding.to.to_jiff())));
         page.line(&format!("  leaves  {}", leaves(finding)));
     }
     if !found.new_keys.is_empty() {
@@ -109,7 +109,7 @@ fn page(found: &Anomalies, style: &Style) -> String {
             if hidden > 0 { format!(": the last {KEYS_SHOWN} of {count}; -o json has all") } else { String::new() };
         let row = |it: &NewKey| {
             let key = format!("{:.16}", it.key.to_string());
-            [it.who.to_string(), it.port.to_string(), key, when::stated(it.at.to_jiff()), it.leaf.to_string()]
+            [it.who.to_string(), it.port.to_string(), key, time_argument::stated(it.at.to_jiff()), it.leaf.to_string()]
         };
         let rows = found.new_keys.iter().skip(hidden).map(row).collect();
         page.table(&format!("New keys, which are no findings{more}"), ["WHO", "PORT", "KEY", "FIRST", "LEAF"], rows);

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use comity_offline::failure::Failure;
 
-use super::remembered::RememberedCheckpoint;
+use super::remembered_heads::RememberedCheckpoint;
 use super::trust::TrustOptions;
 use crate::connection::session::Session;
 

@@ -9,7 +9,7 @@ use comity_offline::failure::Failure;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
-use crate::connection::following::save_cursor;
+use crate::connection::resuming_stream::save_cursor;
 
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]

@@ -18,14 +18,14 @@ use comity_system::file::{NewFile, PRIVATE};
 use indicatif::ProgressBar;
 use serde::Serialize;
 
-use super::remembered::RememberedCheckpoint;
+use super::remembered_heads::RememberedCheckpoint;
 use super::trust::{TrustOptions, not_continued, unproven};
 use super::unsearched::note_restored;
 use super::verdict::{AccessView, BundleView};
 use super::verify::progress;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
-use crate::input::when::{Last, TimeArgument};
+use crate::input::time_argument::{Last, TimeArgument};
 
 /// The largest bundle that is written, in bytes.
 const BUNDLE_MAX_BYTES: u64 = 1 << 40;

@@ -19,8 +19,8 @@ use comity_offline::failure::Failure;
 
 use super::calls;
 use crate::input::short_ids::ShortIds;
+use crate::input::time_argument::{Last, TimeArgument};
 use crate::input::typed;
-use crate::input::when::{Last, TimeArgument};
 
 /// Which accesses are shown. All of the filters must match.
 #[derive(Debug, Clone, Default, Args)]

@@ -18,7 +18,7 @@ use super::walk::{Reach, walk};
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 use crate::connection::wire;
-use crate::input::when;
+use crate::input::time_argument;
 
 /// The default number of records shown.
 const LIMIT: u32 = 100;
@@ -163,7 +163,7 @@ fn cells(access: &LoggedAccess) -> Vec<String> {
     if access.touched.len() > TOUCHED_SHOWN {
         touched.push(format!("and {} more", access.touched.len() - TOUCHED_SHOWN));
     }
-    let time = access.time.map(when::stated).unwrap_or_default();
+    let time = access.time.map(time_argument::stated).unwrap_or_default();
     let cells = [&access.leaf.to_string(), &time, &who, &action, &access.outcome, reason, &touched.join(", ")];
     cells.map(one_line).to_vec()
 }

@@ -10,7 +10,7 @@ use comity_offline::failure::Failure;
 use comity_offline::page::Page;
 
 use super::heads::read_note;
-use super::remembered::RememberedCheckpoint;
+use super::remembered_heads::RememberedCheckpoint;
 use super::trust::{EXPORT_AGAIN, TrustOptions, named_older, not_continued, unproven};
 use super::verdict::BundleView;
 use crate::connection::session::Session;

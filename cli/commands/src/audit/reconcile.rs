@@ -14,7 +14,7 @@ use serde::Serialize;
 
 use super::trust::{EXPORT_AGAIN, TrustOptions, unproven};
 use crate::connection::session::Session;
-use crate::input::when;
+use crate::input::time_argument;
 
 /// The most items of one list that a table shows; `-o json` has all.
 const SHOWN_MAX: usize = 1_000;
@@ -213,7 +213,7 @@ impl ItemView {
             leaf: item.leaf,
             time: item.at.to_string(),
             page_root: item.root.to_string(),
-            shown_time: when::local_core(item.at),
+            shown_time: time_argument::local_core(item.at),
         }
     }
 }

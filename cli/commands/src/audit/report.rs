@@ -15,14 +15,14 @@ use comity_offline::page::{Page, Style};
 use comity_system::file::read_bounded;
 use jiff::tz::TimeZone;
 
-use super::remembered::RememberedCheckpoint;
+use super::remembered_heads::RememberedCheckpoint;
 use super::sections::Sections;
 use super::summary::Bars;
 use super::{anomalies, from_files, verify};
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 use crate::connection::wire;
-use crate::input::when::{self, Last, TimeArgument, Whole};
+use crate::input::time_argument::{self, Last, TimeArgument, Whole};
 
 /// The most rows of a list. JSON has all.
 const SHOWN: usize = 100;
@@ -134,7 +134,7 @@ pub(super) async fn sign_off(session: &mut Session<'_>, file: &Path, findings: &
 }
 
 fn time(at: Timestamp) -> String {
-    when::stated(at.to_jiff())
+    time_argument::stated(at.to_jiff())
 }
 
 fn period(since: Option<Timestamp>, until: Timestamp) -> String {

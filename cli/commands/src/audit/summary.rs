@@ -21,7 +21,7 @@ use super::filter::{Filter, Period};
 use super::sections::Sections;
 use crate::connection::session::Session;
 use crate::connection::wire;
-use crate::input::when::{Last, TimeArgument};
+use crate::input::time_argument::{Last, TimeArgument};
 
 /// The most keys that are counted, and the most records per key. The output says if there were more.
 const KEYS_MAX: usize = 10_000;

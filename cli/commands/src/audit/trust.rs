@@ -20,7 +20,7 @@ use comity_offline::known_voters::{self, ComparedOption};
 use comity_system::roster_files::read_genesis;
 
 use super::heads::{fetch, read_note};
-use super::remembered::RememberedCheckpoint;
+use super::remembered_heads::RememberedCheckpoint;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 use crate::list::{proven, proven_file};

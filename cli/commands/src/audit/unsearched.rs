@@ -14,7 +14,7 @@ pub(super) fn note_archived(session: &mut Session<'_>, archived: u64) {
 
 pub(super) fn note_loss(session: &mut Session<'_>, declared: Option<jiff::Timestamp>) {
     if declared.is_some() {
-        let at = crate::input::when::local(declared);
+        let at = crate::input::time_argument::local(declared);
         session.output.note(&format!(
             "warning: a loss was declared at {at}, so accesses from before that may be missing: see comity audit verify"
         ));

@@ -12,7 +12,7 @@ use comity_offline::page::Page;
 use serde::{Serialize, Serializer};
 
 use crate::connection::wire;
-use crate::input::when;
+use crate::input::time_argument;
 
 /// A verified bundle.
 #[derive(Debug, Clone, Serialize)]
@@ -169,7 +169,7 @@ impl BundleView {
         };
         page.field("leaves", leaves);
         if let Some((first, last)) = self.times {
-            let (first, last) = (when::local_core(first), when::local_core(last));
+            let (first, last) = (time_argument::local_core(first), time_argument::local_core(last));
             page.field("written", if self.leaves == 1 { first } else { format!("{first} to {last}") });
         }
         if self.annexes_withheld > 0 {
@@ -249,7 +249,7 @@ impl AccessView {
     }
 
     pub(crate) fn fields(&self, page: &mut Page) {
-        page.field("time", when::local_core(self.at));
+        page.field("time", time_argument::local_core(self.at));
         page.field("who", wire::whose(&self.member, &self.who));
         page.field("from", &self.from);
         page.field(

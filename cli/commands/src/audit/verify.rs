@@ -13,7 +13,7 @@ use comity_offline::page::Page;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use serde::Serialize;
 
-use super::remembered::RememberedCheckpoint;
+use super::remembered_heads::RememberedCheckpoint;
 use super::segments;
 use super::trust::TrustOptions;
 use super::verdict::{LossView, losses};

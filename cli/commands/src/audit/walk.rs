@@ -12,8 +12,8 @@ use super::cursor_file::CursorFile;
 use super::filter::Filter;
 use super::from_files::walk_files;
 use super::unsearched::{note_archived, note_loss};
-use crate::connection::following::{self, ConnectionState, StreamEnd, retry_or_fail, retry_or_refuse};
 use crate::connection::refusal::CallContext;
+use crate::connection::resuming_stream::{self, ConnectionState, StreamEnd, retry_or_fail, retry_or_refuse};
 use crate::connection::session::Session;
 
 /// How long to try reconnecting, unless the log is followed.
@@ -64,7 +64,7 @@ where
     let (follows, began) = (reach != Reach::Present, jiff::Timestamp::now());
     let since = file.as_ref().map_or(filter.time.since.map(|since| since.0), |file| file.since);
     let mut feed = Walk { filter, follows, since, began, order, cursor, file, archived: 0, take };
-    following::follow(session, &mut feed, reconnect_timeout).await
+    resuming_stream::follow(session, &mut feed, reconnect_timeout).await
 }
 
 struct Walk<'a, T> {
@@ -82,7 +82,7 @@ struct Walk<'a, T> {
     take: T,
 }
 
-impl<T> following::Feed for Walk<'_, T>
+impl<T> resuming_stream::Feed for Walk<'_, T>
 where
     T: FnMut(&mut Session<'_>, LoggedAccess) -> Result<ControlFlow<()>, Failure>,
 {

@@ -8,7 +8,7 @@ use serde::Serialize;
 
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
-use crate::input::when::span;
+use crate::input::time_argument::span;
 
 pub(crate) async fn run(session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;

@@ -17,7 +17,7 @@ use serde::Serialize;
 use crate::connection::client_errors::{Explain as _, Explained as _};
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
-use crate::input::when;
+use crate::input::time_argument;
 
 /// The verbs of `comity context`.
 #[derive(Debug, Clone, Subcommand)]
@@ -248,8 +248,11 @@ impl ContextView {
                 let has_expired = leaf.not_after < comity_system::now();
                 view.id = Some(leaf.id.to_string());
                 view.valid_until = Some(leaf.not_after.to_string());
-                view.valid_until_local =
-                    format!("{}{}", when::local_core(leaf.not_after), if has_expired { " (expired)" } else { "" });
+                view.valid_until_local = format!(
+                    "{}{}",
+                    time_argument::local_core(leaf.not_after),
+                    if has_expired { " (expired)" } else { "" }
+                );
                 view.problem =
                     has_expired.then(|| "the certificate has expired: issue another with comity pki issue".to_owned());
             }

@@ -13,7 +13,7 @@ use comity_system::known_lists::known_at_desk;
 
 use crate::connection::client_errors::issue_command;
 use crate::connection::client_errors::{Explain as _, Explained as _};
-use crate::input::when::span;
+use crate::input::time_argument::span;
 
 /// The node's longest deadline for a call.
 const LONG_CALL: Duration = Duration::from_secs(600);

@@ -150,7 +150,7 @@ mod tests {
     use comity_core::Timestamp;
 
     use super::*;
-    use crate::input::when;
+    use crate::input::time_argument;
 
     #[test]
     fn documents_are_normalized() {
@@ -211,7 +211,7 @@ mod tests {
     fn a_time_without_a_zone_is_that_of_this_machine() {
         let read = document("until: 2026-11-23T09:00").unwrap();
         let stated: Timestamp = read.trim_start_matches("until: ").trim_matches('"').parse().unwrap();
-        let when::TimeArgument(here) = "2026-11-23T09:00".parse().unwrap();
+        let time_argument::TimeArgument(here) = "2026-11-23T09:00".parse().unwrap();
         assert_eq!(stated, Timestamp::from_jiff(here));
     }
 

@@ -1,12 +1,12 @@
 //! `comity ballot`: the coalition's decisions, and this member's votes, holds and objections.
 
 mod amendment;
-mod chosen;
 mod list;
 mod many;
 mod names;
 mod next;
 pub(crate) mod outcome;
+mod selection;
 mod show;
 
 use clap::Subcommand;
@@ -17,7 +17,7 @@ use comity_core::list::{BallotAnswer, Choice};
 use comity_core::messages::reason::Reason;
 use comity_offline::failure::Failure;
 
-use self::chosen::{BallotArgument, ManyBallots};
+use self::selection::{BallotArgument, ManyBallots};
 use crate::approvals::approve;
 use crate::connection::client_errors::{Explain as _, Explained as _};
 use crate::connection::refusal::CallContext;

@@ -6,7 +6,7 @@ use comity_core::counted;
 use comity_core::list::{BallotAnswer, BallotOutcome, Consequence};
 use comity_offline::page::Page;
 
-use crate::input::when::local_core;
+use crate::input::time_argument::local_core;
 
 /// Adds what happens without an answer, and with each answer that this member can give.
 pub(crate) fn show(page: &mut Page, ballot: &Ballot) {

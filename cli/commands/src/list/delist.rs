@@ -8,7 +8,7 @@ use comity_core::official::gaps::GapKind;
 use comity_offline::failure::Failure;
 use comity_offline::page::one_line;
 
-use super::chosen::ChosenEntries;
+use super::entry_selection::ChosenEntries;
 use crate::approvals::approve;
 use crate::approvals::batches::set_refused;
 use crate::connection::session::Session;

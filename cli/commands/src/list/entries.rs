@@ -13,7 +13,7 @@ use serde::Serialize;
 
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
-use crate::input::when;
+use crate::input::time_argument;
 use crate::list::measure::lines::measure_lines;
 use crate::records::{documents, links};
 
@@ -59,13 +59,13 @@ pub(super) async fn show(session: &mut Session<'_>, id: &EntryId) -> Result<(), 
 fn page(style: &Style, view: &Entry) -> String {
     let mut page = Page::new(style);
     page.heading(&format!("{}  {}", view.id, view.subject));
-    page.field("status", status(view, &when::by_list(view.end_time)));
+    page.field("status", status(view, &time_argument::by_list(view.end_time)));
     page.field("agreed", if view.agreed { "yes" } else { "not yet" });
     page.field("proposed by", view.proposer.as_str());
     page.field("consents", consents(view, |members| joined(members, ", ")));
     page.field("silent", super::publication::silent(&joined(&view.silent, ", ")));
     page.field("absent", joined(&view.absent, ", "));
-    page.field("listed", when::by_list(view.list_time));
+    page.field("listed", time_argument::by_list(view.list_time));
     if view.is_listed() {
         page.field("review due", review(view));
     }
@@ -112,7 +112,7 @@ fn status(view: &Entry, ended: &str) -> String {
         EntryStatus::Listed if view.measures_in_force == 0 => "listed; no measure is in force".into(),
         EntryStatus::Listed => format!("listed; {} in force", counted(view.measures_in_force, "measure")),
         EntryStatus::Delisted => {
-            let annulled = |at| format!("; annulled on {}: {}", when::by_list(Some(at)), ground(view.ground));
+            let annulled = |at| format!("; annulled on {}: {}", time_argument::by_list(Some(at)), ground(view.ground));
             let later = view.annul_time.map(annulled).unwrap_or_default();
             format!("delisted on {ended}: {}{later}", ground(view.ground_at_end()))
         }
@@ -127,7 +127,7 @@ fn ground(ground: Option<Ground>) -> String {
 
 /// When the next review is due, with a note if it is overdue.
 fn review(entry: &Entry) -> String {
-    let text = when::by_list(entry.review_due_time);
+    let text = time_argument::by_list(entry.review_due_time);
     let is_over = entry.review_due_time.is_some_and(|due| due.as_second() < jiff::Timestamp::now().as_second());
     if is_over { format!("{text} (overdue: comity list review {})", entry.id) } else { text }
 }
@@ -186,7 +186,7 @@ pub(super) async fn list(
                 e.proposer.to_string(),
                 consents(e, in_cell),
                 e.measures_in_force.to_string(),
-                when::day_of(&when::minute(e.list_time)),
+                time_argument::day_of(&time_argument::minute(e.list_time)),
             ]
         });
         let headings = ["SUBJECT", "ENTRY", "STATUS", "AGREED", "KIND", "PROPOSER", "CONSENTS", "MEASURES", "LISTED"];

@@ -7,8 +7,8 @@ use comity_client::list_export::{ExportStream, NoList, exported_list};
 use comity_offline::failure::Failure;
 use comity_system::list_file::{LIST_MAX_BYTES, ListWriter};
 
-use crate::connection::following::{StreamEnd, retry_or_fail, retry_or_refuse};
 use crate::connection::refusal::CallContext;
+use crate::connection::resuming_stream::{StreamEnd, retry_or_fail, retry_or_refuse};
 use crate::connection::session::Session;
 
 pub(crate) async fn run(

@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 
 use crate::connection::session::Session;
 use crate::connection::wire;
-use crate::input::when;
+use crate::input::time_argument;
 use crate::list::publication::{authority, in_words, leaves, parties};
 
 /// The most publications about one entry that are shown.
@@ -51,7 +51,7 @@ fn page(style: &Style, entry: &EntryId, leaves: &[Publication], texts: &TextHist
     page.heading(&format!("History of {entry}, by list time"));
     for leaf in leaves {
         let publication = &leaf.publication;
-        page.heading(&format!("{}  {}", when::local_core(publication.list_time), in_words(publication)));
+        page.heading(&format!("{}  {}", time_argument::local_core(publication.list_time), in_words(publication)));
         page.field("leaf", format!("{}{}", leaf.number, if leaf.agreed { "" } else { " (not yet agreed)" }));
         page.field("by", authority(&publication.by));
         for (label, who) in parties(&publication.by) {

@@ -1,7 +1,7 @@
 //! `comity list publish`: writes the verified list as a folder for the public.
 
 mod attempt;
-mod checked;
+mod cache;
 mod options;
 mod watch;
 
@@ -33,8 +33,7 @@ pub(super) async fn run(session: &mut Session<'_>, options: PublishOptions) -> R
         Some(file) => options.compared.known(session, (&genesis, &genesis_path), file)?,
         None => KnownVoterRule::OWN_NODE,
     };
-    let mut list =
-        FollowedList::new(&genesis, known, checked::list(session, &genesis).as_deref().and_then(checked::read));
+    let mut list = FollowedList::new(&genesis, known, cache::list(session, &genesis).as_deref().and_then(cache::read));
     if options.watch {
         return watch::run(session, &options, &genesis, &mut list).await;
     }

@@ -9,7 +9,7 @@ use comity_core::records::marking::Compartment;
 use comity_offline::failure::Failure;
 use comity_offline::page::one_line;
 
-use super::chosen::ChosenEntries;
+use super::entry_selection::ChosenEntries;
 use crate::approvals::approve;
 use crate::approvals::batches::set_refused;
 use crate::connection::refusal::CallContext;

@@ -8,10 +8,10 @@ use comity_offline::failure::Failure;
 use comity_offline::page::clean;
 
 use crate::connection::client_errors::Explained as _;
-use crate::connection::following::{self, ConnectionState, StreamEnd, retry_or_fail, retry_or_refuse};
 use crate::connection::refusal::CallContext;
+use crate::connection::resuming_stream::{self, ConnectionState, StreamEnd, retry_or_fail, retry_or_refuse};
 use crate::connection::session::Session;
-use crate::input::when;
+use crate::input::time_argument;
 use crate::list::publication::in_words;
 
 /// The options of `comity list watch`.
@@ -29,7 +29,7 @@ pub(super) struct WatchOptions {
 
 pub(super) async fn run(session: &mut Session<'_>, wanted: WatchOptions) -> Result<(), Failure> {
     let mut feed = Feed { next: wanted.from, wanted };
-    following::follow(session, &mut feed, Duration::from_secs(wanted.reconnect_timeout_s)).await
+    resuming_stream::follow(session, &mut feed, Duration::from_secs(wanted.reconnect_timeout_s)).await
 }
 
 /// The position in the public log.
@@ -38,7 +38,7 @@ struct Feed {
     wanted: WatchOptions,
 }
 
-impl following::Feed for Feed {
+impl resuming_stream::Feed for Feed {
     fn next(&self) -> u64 {
         self.next
     }
@@ -95,6 +95,6 @@ fn line(leaf: &Publication) -> String {
     let agreed = if leaf.agreed { "agreed" } else { "not yet" };
     let subject = leaf.public_part().map(|part| part.subject.primary_name().to_owned());
     let subject = subject.map(|name| format!("  {}", clean(&name))).unwrap_or_default();
-    let (time, what) = (when::local_core(leaf.publication.list_time), clean(&in_words(&leaf.publication)));
+    let (time, what) = (time_argument::local_core(leaf.publication.list_time), clean(&in_words(&leaf.publication)));
     format!("{:>6}  {time}  {agreed:7}  {what}{subject}", leaf.number)
 }

@@ -17,7 +17,7 @@ use serde::Serialize;
 
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
-use crate::input::when::{TimeArgument, span};
+use crate::input::time_argument::{TimeArgument, span};
 
 /// The verbs of `comity node`.
 #[derive(Debug, Clone, Subcommand)]

@@ -3,7 +3,7 @@
 use comity_client::answer::Quorum;
 use comity_offline::page::Page;
 
-use crate::input::when;
+use crate::input::time_argument;
 
 pub(crate) fn add_lines(page: &mut Page, quorum: Option<&Quorum>) {
     let Some(Quorum { nodes, reachable, needed_to_decide, needed_to_agree, last_agreed, stalled }) = quorum else {
@@ -13,7 +13,7 @@ pub(crate) fn add_lines(page: &mut Page, quorum: Option<&Quorum>) {
         "nodes",
         format!("{reachable} of {nodes} reachable; needed: {needed_to_decide} to decide, {needed_to_agree} to agree"),
     );
-    match (stalled, last_agreed.map(when::local_instant)) {
+    match (stalled, last_agreed.map(time_argument::local_instant)) {
         (true, Some(at)) => page.field("NOT AGREED", format!("nothing has been agreed since {at}")),
         (true, None) => page.field("NOT AGREED", "nothing has been agreed yet"),
         (false, at) => page.field("last agreed", at.unwrap_or_default()),

@@ -24,7 +24,7 @@ use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 use crate::connection::wire;
 use crate::input::selection::Limit;
-use crate::input::when;
+use crate::input::time_argument;
 
 /// The verbs of `comity match`.
 #[derive(Debug, Clone, Subcommand)]
@@ -209,7 +209,7 @@ async fn decisions(session: &mut Session<'_>) -> Result<(), Failure> {
     let view = DecisionsView { decisions: decided(&session.node().await?).await? };
     session.output.show(&view, |style| {
         let rows = view.decisions.iter().map(|d| {
-            let time = when::minute(d.time);
+            let time = time_argument::minute(d.time);
             let what = if d.is_same { "same" } else { "different" };
             vec![
                 d.a.to_string(),

@@ -17,7 +17,7 @@ use crate::approvals::approve;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 use crate::input::typed;
-use crate::personal_data::remains;
+use crate::personal_data::erasure_residue;
 use crate::records::asked;
 
 #[derive(Debug, Clone, Args)]
@@ -89,7 +89,7 @@ pub(super) async fn run(options: EraseOptions, session: &mut Session<'_>) -> Res
         return Err(next.into_iter().fold(failure.because(Reason::NotErasable), Failure::next));
     }
     session.output.note(&format!("marking: {}", one_line(&preview.banner)));
-    for remainder in preview.remains.iter().filter_map(remains::coded_line) {
+    for remainder in preview.remains.iter().filter_map(erasure_residue::coded_line) {
         session.output.note(&format!("will remain: {}", one_line(&remainder)));
     }
     session.confirm(&format!("{record} will be erased, which cannot be undone"), &record.to_string(), options.yes)?;
@@ -147,7 +147,7 @@ async fn erase_many(
     for planned in &preview.records {
         session.output.note(&format!("{}: {}", planned.record, one_line(&fate_of(planned))));
     }
-    for remainder in preview.remains.iter().filter_map(remains::coded_line) {
+    for remainder in preview.remains.iter().filter_map(erasure_residue::coded_line) {
         session.output.note(&format!("will remain: {}", one_line(&remainder)));
     }
     let count = counted(preview.records.len(), "record");
@@ -169,12 +169,12 @@ fn page_of_many(style: &Style, preview: &ErasuresPreview) -> String {
     let has_obstacles = preview.records.iter().any(|planned| !planned.obstacles.is_empty());
     page.heading(if has_obstacles { "They cannot all be erased yet" } else { "Their erasure can be requested" });
     page.field("marking", &preview.banner);
-    page.fields("remains", preview.remains.iter().filter_map(remains::coded_line));
+    page.fields("remains", preview.remains.iter().filter_map(erasure_residue::coded_line));
     page.finish()
 }
 
 fn fate_of(planned: &PlannedErasure) -> String {
-    remains::fate(&planned.parties, &planned.authorities, planned.is_stopped)
+    erasure_residue::fate(&planned.parties, &planned.authorities, planned.is_stopped)
 }
 
 fn page(style: &Style, preview: &ErasurePreview) -> String {
@@ -189,7 +189,7 @@ fn page(style: &Style, preview: &ErasurePreview) -> String {
         page.field("obstacle", &obstacle.english);
         obstacle.code.iter().for_each(|obstacle| page.command("next", &next_step(record, obstacle)));
     }
-    page.fields("remains", preview.remains.iter().filter_map(remains::coded_line));
+    page.fields("remains", preview.remains.iter().filter_map(erasure_residue::coded_line));
     page.finish()
 }
 

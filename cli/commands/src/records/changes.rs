@@ -12,10 +12,10 @@ use comity_offline::failure::Failure;
 use comity_offline::output::json_line;
 use comity_offline::page::clean;
 
-use crate::connection::following::{
+use crate::connection::refusal::CallContext;
+use crate::connection::resuming_stream::{
     ConnectionState, Feed, StreamEnd, follow, retry_or_fail, retry_or_refuse, save_cursor,
 };
-use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 
 /// Stands in the file while lines are printed. With the older cursor, a printed record might never be said to be gone.

@@ -12,7 +12,7 @@ use comity_offline::subject_page::whole_subject;
 pub(crate) use comity_offline::subject_page::{side_by_side, subject};
 use serde_json::Value;
 
-use crate::input::when;
+use crate::input::time_argument;
 
 /// A whole document of this member.
 pub(crate) fn document(page: &mut Page, document: &Document) {
@@ -81,13 +81,13 @@ fn body(page: &mut Page, body: &ReadBody) {
         }
         ReadBody::Request(body) => {
             page.heading(&format!("Request to release {} to {}", body.about, body.to));
-            page.field("until", body.until.map(when::local_core).unwrap_or_default());
+            page.field("until", body.until.map(time_argument::local_core).unwrap_or_default());
             page.prose(&body.purpose);
         }
         ReadBody::Grant(body) => {
             page.heading(&format!("{} for {}: {}", body.about, body.to, body.decision));
             page.field("answers", body.request.map(|request| request.to_string()).unwrap_or_default());
-            page.field("until", body.until.map(when::local_core).unwrap_or_default());
+            page.field("until", body.until.map(time_argument::local_core).unwrap_or_default());
             page.prose(&body.purpose);
         }
         ReadBody::Recall(body) => {
@@ -125,7 +125,7 @@ fn custody_line(event: &CustodyEvent) -> String {
     let seal = event.seal.as_ref().map(|seal| format!(", seal {seal}")).unwrap_or_default();
     let hash = if event.hash_checked { ", hash checked" } else { "" };
     let note = event.note.as_ref().map(|note| format!(" ({note})")).unwrap_or_default();
-    format!("{}  {} to {}{seal}{hash}{note}", when::local_core(event.at), event.from, event.to)
+    format!("{}  {} to {}{seal}{hash}{note}", time_argument::local_core(event.at), event.from, event.to)
 }
 
 fn links(page: &mut Page, links: impl Iterator<Item = String>) {
@@ -158,7 +158,7 @@ pub(crate) fn view(page: &mut Page, released: &ViewDocument) {
         Some(ReleasedDocument::Discover(view)) => {
             marking(page, &view.marking);
             let terms = view.terms.unwrap_or_default();
-            page.field("held until", terms.until.map(when::local_core).unwrap_or_default());
+            page.field("held until", terms.until.map(time_argument::local_core).unwrap_or_default());
             let purpose = Purpose::from_text(&terms.purpose.unwrap_or_default());
             page.field("released for", purpose.text);
             page.field("use", purpose.intended_use.map(|it| it.in_words()).unwrap_or_default());

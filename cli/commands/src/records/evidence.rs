@@ -18,7 +18,7 @@ use super::editing::{self, ReplacedVersion, Shares};
 use super::{ListOptions, ShareOptions, asked, ensure_kind, get, show_command, show_dry_run};
 use crate::approvals::approve;
 use crate::connection::session::Session;
-use crate::input::when::TimeArgument;
+use crate::input::time_argument::TimeArgument;
 use crate::records::draft_file::{self, VersionedDocument};
 use crate::sharing::party_groups;
 

@@ -3,7 +3,7 @@
 use comity_client::answer::{AccessLevel, Holder, Record};
 use comity_core::sharing::holder::HolderState;
 
-use crate::input::when;
+use crate::input::time_argument;
 
 pub(crate) const MAY_BE_INCOMPLETE: &str =
     "this may be incomplete, because this node's store has lost what was sent after its backup: see comity recall lost";
@@ -21,7 +21,7 @@ pub(super) fn lines(record: &Record) -> impl Iterator<Item = String> {
         } else {
             format!("the earlier version {:.8}", holder.version.to_string())
         };
-        let since = when::local(holder.since);
+        let since = time_argument::local(holder.since);
         let view = view_in_words(holder.view);
         format!("{}: {view} of {version}, since {since}; {}", holder.party, state_in_words(holder.state))
     };

@@ -99,7 +99,7 @@ pub(crate) enum ProposalCommand {
     /// Withdraw a proposal, and its ballot if there is one; or many drafts
     Withdraw {
         #[command(flatten)]
-        chosen: super::chosen::ChosenProposals,
+        chosen: super::proposal_selection::ChosenProposals,
         /// Do not ask for confirmation
         #[arg(long)]
         yes: bool,

@@ -12,7 +12,7 @@ use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use comity_offline::page::one_line;
 
-use super::chosen::{ChosenProposals, ProposalArgument};
+use super::proposal_selection::{ChosenProposals, ProposalArgument};
 use super::{asked, get};
 use crate::approvals::approve;
 use crate::approvals::batches::{ensure_fits, set_refused};

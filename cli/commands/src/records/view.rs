@@ -8,7 +8,7 @@ use comity_offline::page::{Page, Style, clean};
 use serde::Serialize;
 
 use super::holders;
-use crate::input::when;
+use crate::input::time_argument;
 use crate::records::documents;
 
 #[derive(Debug, Clone, Serialize)]
@@ -42,8 +42,8 @@ pub(super) fn page(style: &Style, view: &Record, status: Option<&ProposalStatus>
     page.field("version", view.etag.to_string());
     page.field("about", text_or_empty(view.about));
     page.field("author", &view.author);
-    page.field("created", when::local(view.create_time));
-    page.field("changed", when::local(view.update_time));
+    page.field("created", time_argument::local(view.create_time));
+    page.field("changed", time_argument::local(view.update_time));
     page.fields("shared with", view.all_shares.iter().map(shared));
     page.fields("held by", holders::lines(view));
     page.field("ballot", text_or_empty(status.and_then(ProposalStatus::ballot)));
@@ -61,7 +61,7 @@ pub(super) fn page(style: &Style, view: &Record, status: Option<&ProposalStatus>
 
 /// The party of a share and, if it gets nothing now, the reason.
 fn shared(share: &Share) -> String {
-    let until = when::local(share.until);
+    let until = time_argument::local(share.until);
     let until = if until.is_empty() { until } else { format!(" until {until}") };
     let onward = match share.grant {
         Some(grant) => format!(", onward by {grant}"),

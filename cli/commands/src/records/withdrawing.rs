@@ -10,7 +10,7 @@ use comity_offline::member_codes::in_cell;
 use comity_offline::page::{Style, table};
 
 use super::asked;
-use super::chosen::{ChosenProposals, proposals};
+use super::proposal_selection::{ChosenProposals, proposals};
 use super::view::{RecordsView, title};
 use crate::connection::session::Session;
 

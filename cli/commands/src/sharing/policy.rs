@@ -22,7 +22,7 @@ use crate::approvals::approve;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 use crate::connection::wire;
-use crate::input::when;
+use crate::input::time_argument;
 use crate::records::draft_file::{VersionedDocument, with_version_line, without_version_line};
 use crate::sharing::party_groups::{self, party_or_group};
 
@@ -271,7 +271,7 @@ fn show(session: &mut Session<'_>, view: &Policy) -> Result<(), Failure> {
     session.output.show(view, |style| {
         let mut page = Page::new(style);
         page.heading(&format!("Policy for {}, version {}", view.party, view.version));
-        page.field("applied", when::local(view.apply_time));
+        page.field("applied", time_argument::local(view.apply_time));
         page.field("author", view.author.to_string());
         page.field("approver", view.approver.to_string());
         page.field("sha256", &view.sha256);
@@ -320,7 +320,7 @@ async fn history(session: &mut Session<'_>, party: MemberId) -> Result<(), Failu
 fn show_all(session: &mut Session<'_>, view: &PoliciesView) -> Result<(), Failure> {
     session.output.show(view, |style| {
         let rows = view.policies.iter().map(|p| {
-            let applied = when::local(p.apply_time);
+            let applied = time_argument::local(p.apply_time);
             let sha256 = wire::digits(&p.sha256);
             let (author, approver) = (wire::short_id(&p.author.to_string()), wire::short_id(&p.approver.to_string()));
             vec![p.party.to_string(), p.version.to_string(), applied, author, approver, sha256, p.policy_ids.join(", ")]

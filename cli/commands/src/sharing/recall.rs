@@ -14,7 +14,7 @@ use crate::approvals::approve;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 use crate::input::selection::{Limit, Selection};
-use crate::input::when;
+use crate::input::time_argument;
 use crate::records::asked;
 
 /// The most recalls that are shown.
@@ -181,7 +181,7 @@ fn page(style: &Style, recall: &Recall) -> String {
     let mut page = Page::new(style);
     page.heading(&format!("Recall of {}", recall.record));
     page.field("recall", recall.id.to_string());
-    page.field("since", when::local(recall.start_time));
+    page.field("since", time_argument::local(recall.start_time));
     page.field("marking", &recall.banner);
     page.field("author", recall.author.to_string());
     page.field("reason", &recall.reason);
@@ -191,7 +191,7 @@ fn page(style: &Style, recall: &Recall) -> String {
     let rows = recall.parties.iter().map(|party| {
         let has_backups = party.has_answered() && party.backup_days > 0;
         let backups = if has_backups { format!("{} d", party.backup_days) } else { String::new() };
-        let answered = when::local(party.answer_time);
+        let answered = time_argument::local(party.answer_time);
         let state = state_in_words(party.state).to_owned();
         [party.party.to_string(), state, answered, backups, party.reason.clone()].map(or_dash).to_vec()
     });
@@ -242,7 +242,7 @@ async fn list(session: &mut Session<'_>, status: Option<StatusFilter>, selection
         let made = view.made.iter().map(|recall| {
             let answered = recall.parties.iter().filter(|party| party.has_answered()).count();
             let answers = format!("{answered} of {} answered", recall.parties.len());
-            let since = when::local(recall.start_time);
+            let since = time_argument::local(recall.start_time);
             vec![recall.id.to_string(), "made".to_owned(), recall.record.to_string(), since, answers]
         });
         let received = view.received.iter().map(|recall| {
@@ -252,7 +252,7 @@ async fn list(session: &mut Session<'_>, status: Option<StatusFilter>, selection
                 None => ", not delivered yet",
             };
             let answer = format!("{}{delivery}", recall.answer.as_str().replace('_', " "));
-            let since = when::local(recall.receive_time);
+            let since = time_argument::local(recall.receive_time);
             vec![recall.id.to_string(), format!("by {}", recall.originator), recall.record.to_string(), since, answer]
         });
         let recalls = table(style, &["RECALL", "WHOSE", "RECORD", "SINCE", "ANSWER"], made.chain(received).collect());
@@ -273,7 +273,7 @@ fn retained_table(style: &Style, retained: &[RetainedCopy]) -> String {
     let rows = retained.iter().map(|copy| {
         let open = if copy.open_version.is_some() { "the present one" } else { "none: it was taken back" };
         let closed = counted(copy.closed_versions.len(), "version");
-        vec![copy.record.to_string(), when::local(copy.retain_time), open.to_owned(), closed]
+        vec![copy.record.to_string(), time_argument::local(copy.retain_time), open.to_owned(), closed]
     });
     table(style, &["RETAINED COPY", "SINCE", "CAN BE OPENED", "KEPT CLOSED"], rows.collect())
 }

@@ -16,8 +16,8 @@ use crate::approvals::approve;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 use crate::input::selection::Selection;
-use crate::input::when::Until;
-use crate::input::{typed, when};
+use crate::input::time_argument::Until;
+use crate::input::{time_argument, typed};
 use crate::records::{asked, warn_if_hidden_from};
 
 /// The verbs of `comity release`.
@@ -192,7 +192,7 @@ async fn list(session: &mut Session<'_>, status: Option<StatusFilter>, selection
     let view = ReleasesView { releases: found };
     session.output.show(&view, |style| {
         let rows = view.releases.iter().map(|r| {
-            let until = when::local(r.until);
+            let until = time_argument::local(r.until);
             vec![
                 text_or_empty(r.request.or(r.grant)),
                 if r.has_lapsed(&titles) { "lapsed".to_owned() } else { r.state.to_string() },

@@ -20,8 +20,8 @@ use tonic::{Request, Response, Status};
 
 use crate::caller::{AccessScope, Caller, context};
 use crate::convert;
+use crate::idempotency::Repeatable;
 use crate::layer::DECIDE_APPROVAL;
-use crate::repeated::Repeatable;
 use crate::services::service::service;
 use crate::status;
 use crate::table::Listener;

@@ -19,8 +19,8 @@ use tonic::{Request, Response, Status};
 
 use crate::caller::{AccessScope, context};
 use crate::convert::{self, parse, parse_optional};
+use crate::idempotency::Repeatable;
 use crate::paging::{page, position};
-use crate::repeated::Repeatable;
 use crate::services::chunks::{Answers, chunks, whole_within, within};
 use crate::services::service::service;
 use crate::table::RPCS;

@@ -13,8 +13,8 @@ use tonic::{Request, Response, Status};
 use crate::caller::AccessScope;
 use crate::caller::context;
 use crate::convert;
+use crate::idempotency::Repeatable;
 use crate::paging::wanted;
-use crate::repeated::Repeatable;
 use crate::services::service::service;
 use crate::status;
 

@@ -15,7 +15,7 @@ use tonic::{Request, Response, Status};
 
 use crate::caller::{AccessScope, context};
 use crate::convert::{self, parse, parse_optional};
-use crate::repeated::Repeatable;
+use crate::idempotency::Repeatable;
 use crate::services::approvals::{approval_id, compare_with_lists};
 use crate::services::service::service;
 use crate::status;

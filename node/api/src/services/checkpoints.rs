@@ -16,7 +16,7 @@ use tonic::metadata::MetadataValue;
 use tonic::{Request, Response, Status};
 
 use crate::caller::context;
-use crate::reading::ROSTER_UNCONFIRMED;
+use crate::read_consistency::ROSTER_UNCONFIRMED;
 use crate::services::chunks::{Answers, within};
 use crate::services::peers::ensure_federation;
 use crate::services::service::service;

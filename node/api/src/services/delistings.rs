@@ -11,8 +11,8 @@ use tonic::{Request, Response, Status};
 
 use crate::caller::{AccessScope, context};
 use crate::convert::{self, parse};
+use crate::idempotency::Repeatable;
 use crate::paging::page;
-use crate::repeated::Repeatable;
 use crate::services::records::record_id;
 use crate::services::service::service;
 use crate::status;

@@ -15,7 +15,7 @@ use tonic::{Request, Response, Status};
 use crate::caller::AccessScope;
 use crate::caller::context;
 use crate::convert::{self, parse, parse_optional};
-use crate::repeated::Repeatable;
+use crate::idempotency::Repeatable;
 use crate::services::service::service;
 use crate::typed_id::is_id;
 use crate::{paging, status};

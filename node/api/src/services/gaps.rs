@@ -16,8 +16,8 @@ use tonic::{Request, Response, Status};
 
 use crate::caller::{AccessScope, Caller, context};
 use crate::convert::{self, parse};
+use crate::idempotency::Repeatable;
 use crate::paging::{page, position};
-use crate::repeated::Repeatable;
 use crate::services::chunks::{Answers, within};
 use crate::services::service::service;
 use crate::status;

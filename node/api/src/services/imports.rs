@@ -20,8 +20,8 @@ use tonic::{Request, Response, Status, Streaming};
 
 use crate::caller::context;
 use crate::convert::{self, parse, parse_optional};
+use crate::idempotency::{Repeatable, answered, run_to_completion};
 use crate::paging::{page, position};
-use crate::repeated::{Repeatable, answered, run_to_completion};
 use crate::services::chunks::{Answers, within};
 use crate::services::import_stream::{WholeList, cut_short, digest_of};
 use crate::services::service::service;

@@ -15,8 +15,8 @@ use tonic::{Request, Response, Status};
 
 use crate::caller::{AccessScope, context};
 use crate::convert::{self, parse};
+use crate::idempotency::Repeatable;
 use crate::paging::{limited, page};
-use crate::repeated::Repeatable;
 use crate::services::service::service;
 use crate::status;
 

@@ -15,7 +15,7 @@ use tonic::{Request, Response, Status};
 use super::pending::pending;
 use crate::caller::context;
 use crate::convert;
-use crate::repeated::Repeatable;
+use crate::idempotency::Repeatable;
 use crate::services::service::service;
 use crate::status;
 

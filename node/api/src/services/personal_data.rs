@@ -17,7 +17,7 @@ use tonic::{Request, Response, Status};
 use super::pending::pending;
 use crate::caller::{AccessScope, context};
 use crate::convert::{self, parse};
-use crate::repeated::Repeatable;
+use crate::idempotency::Repeatable;
 use crate::services::records::record_id;
 use crate::services::service::service;
 use crate::{paging, status};

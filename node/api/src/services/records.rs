@@ -19,7 +19,7 @@ use tonic::{Request, Response, Status};
 use super::pending::pending;
 use crate::caller::{AccessScope, context};
 use crate::convert::{self, parse, parse_optional};
-use crate::repeated::Repeatable;
+use crate::idempotency::Repeatable;
 use crate::services::chunks::Answers;
 use crate::services::service::service;
 use crate::status;

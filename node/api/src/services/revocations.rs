@@ -11,7 +11,7 @@ use tonic::{Request, Response, Status};
 
 use crate::caller::context;
 use crate::convert;
-use crate::repeated::Repeatable;
+use crate::idempotency::Repeatable;
 use crate::revocations::Revocations;
 use crate::revocations::versions::version_of;
 use crate::status;

@@ -12,7 +12,7 @@ use crate::approvals::view::ApprovalView;
 use crate::ballots::batches::batch_requests::BatchRequest;
 use crate::boxed::boxed;
 use crate::error::AppError;
-use crate::repeated::{CreatedResource, create_once};
+use crate::idempotency::{CreatedResource, create_once};
 
 impl Approvals {
     /// Creates an approval, or returns the one that the same request created before. A request without an id always

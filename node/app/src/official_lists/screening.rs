@@ -12,7 +12,7 @@ use crate::agreed_list::names::AgreedNames;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::official_lists::OfficialLists;
-use crate::official_lists::kept::ImportedList;
+use crate::official_lists::cache::ImportedList;
 use crate::official_lists::status::lists_that;
 
 /// The result of a screening.

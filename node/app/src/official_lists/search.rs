@@ -13,7 +13,7 @@ use comity_names::{Fit, FoundPositions, KeptPairs, NameSearch};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::official_lists::OfficialLists;
-use crate::official_lists::kept::JoinedSubjects;
+use crate::official_lists::cache::JoinedSubjects;
 use crate::personal_data::reading::PersonalDataHit;
 
 /// The most candidates of one answer.

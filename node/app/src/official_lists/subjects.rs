@@ -18,7 +18,7 @@ use crate::agreed_list::names::AgreedNames;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::official_lists::OfficialLists;
-use crate::official_lists::kept::{ImportedList, JoinedSubjects};
+use crate::official_lists::cache::{ImportedList, JoinedSubjects};
 use crate::official_lists::status::{ListStatus, lists_that};
 
 /// Records that are read at a time.

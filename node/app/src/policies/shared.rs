@@ -14,7 +14,7 @@ use crate::action::ApprovalRequest;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::policies::Policies;
-use crate::policies::trials::Simulation;
+use crate::policies::simulation::Simulation;
 
 /// The most gained records that an approver is shown.
 const GAINED_MAX: usize = 1_000;

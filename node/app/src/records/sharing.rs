@@ -2,8 +2,8 @@
 
 mod corrections;
 pub(crate) mod custody;
+mod obsolete_refusals;
 mod opinions;
-mod overtaken;
 pub(crate) mod plans;
 pub(crate) mod requests;
 

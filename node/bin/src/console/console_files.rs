@@ -7,7 +7,7 @@ use comity_identity::SharedTrust;
 use comity_identity::browser::{
     CardFileError, CardFiles, CardListNumbers, CardTrust, PortCertificate, PortCertificateError,
 };
-use comity_identity::shared::Replaceable;
+use comity_identity::replaceable::Replaceable;
 use comity_system::now;
 
 use crate::config::{Config, Console};

@@ -7,7 +7,7 @@ use comity_proto::v1;
 use crate::consensus::{Consensus, Inner};
 use crate::reads::list_age::milliseconds;
 use crate::reads::read_index::{self, ReadIndex};
-use crate::reads::unheard::Unheard;
+use crate::reads::unreachable_nodes::Unheard;
 use crate::runtime::boxed::boxed;
 use crate::runtime::random::jitter;
 use crate::transport::peers::CallError;

@@ -7,7 +7,7 @@ use tokio::time::Instant;
 
 use crate::consensus::{Consensus, Inner};
 use crate::reads::read::Observes;
-use crate::reads::unheard::Unheard;
+use crate::reads::unreachable_nodes::Unheard;
 use crate::runtime::boxed::boxed;
 use crate::runtime::random::jitter;
 use crate::state::applied::CommandWaiter;

@@ -23,11 +23,11 @@ use tonic::transport::{Channel, Endpoint};
 use tonic::{Request, Response, Status, TimeoutExpired};
 use tonic_types::StatusExt as _;
 
-use crate::reads::unheard::Unheard;
+use crate::reads::unreachable_nodes::Unheard;
 use crate::runtime::random::jitter;
 use crate::transport::bandwidth::InFlightRequest;
+use crate::transport::idle_timeout::{PING_INTERVAL, PING_TIMEOUT};
 use crate::transport::route::{Detour, RelayCandidate, RelayCandidates, Route, SharedDetour};
-use crate::transport::watched_line::{PING_INTERVAL, PING_TIMEOUT};
 use crate::transport::wire::{AppendResponse, InvalidMessage, MESSAGE_MAX_BYTES, Sender};
 use crate::types::NodeId;
 use crate::validation::peer_answer::{ConfirmedEntries, ImplausibleAnswer, SentEntries};

@@ -21,8 +21,8 @@ use tokio::time::Instant;
 use tokio_util::sync::{CancellationToken, DropGuard};
 use tonic::transport::Channel;
 
+use crate::transport::idle_timeout::WatchedLine;
 use crate::transport::relayed;
-use crate::transport::watched_line::WatchedLine;
 
 /// How long only the direct connection is tried. Most nodes that cannot be reached are just restarting.
 const DIRECTLY_ALONE: Duration = Duration::from_secs(3);

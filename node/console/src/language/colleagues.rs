@@ -5,7 +5,7 @@ use comity_core::{Role, SpiffeId};
 
 use crate::server::person::Person;
 use crate::server::request_context::RequestContext;
-use crate::server::shared::ConsoleState;
+use crate::server::state::ConsoleState;
 
 impl ConsoleState {
     /// The names of a person's colleagues, for pages that nobody in particular visits. There are none while their node is down.

@@ -19,7 +19,7 @@ use crate::server::guard::CheckedRequest;
 use crate::server::person::Person;
 use crate::server::request_context::{RequestContext, is_within};
 use crate::server::secrets::FormOf;
-use crate::server::shared::ConsoleState;
+use crate::server::state::ConsoleState;
 use crate::tour::tour_bar::Bar;
 use crate::tour::tour_stops::Arrival;
 

@@ -6,9 +6,9 @@ use comity_core::messages::rpc::Rpc;
 use comity_core::messages::warning::Warning;
 use futures::future::join4;
 
-use super::asked::PendingRequests;
 use super::news::Headlines;
 use super::partners::confirm::Unconfirmed;
+use super::pending_requests::PendingRequests;
 use super::tasks::{self, TaskTable};
 use crate::language::texts::{fill, texts};
 use crate::layout::page::{Page, PageContent};

@@ -13,7 +13,7 @@ use comity_core::text::word_runs::WordRuns;
 use crate::language::texts::{fill, texts};
 use crate::language::{Language, plain};
 use crate::layout::parts::{Cell, Fact, Run};
-use crate::records::gist;
+use crate::records::summary;
 
 texts! { pub(crate) struct Words {
     who: "Subject", "Personne ou entité visée";
@@ -104,7 +104,7 @@ impl Case {
             words,
             level: 2,
             has_anchors: false,
-            who: gist::who(language, &part.subject),
+            who: summary::who(language, &part.subject),
             involvement: involvement.join(", "),
             subject: subject_facts(language, &part.subject),
             links: part.subject.links.clone(),

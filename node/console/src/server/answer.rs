@@ -21,8 +21,8 @@ use crate::server::guard::CheckedRequest;
 use crate::server::person::Person;
 use crate::server::refused_page;
 use crate::server::request_context::{REQUEST_ID, RequestContext};
-use crate::server::shared::ConsoleState;
 use crate::server::sign_in::Session;
+use crate::server::state::ConsoleState;
 
 /// The field with which a form is sent only to be shown again in another language.
 const SWITCH_LANGUAGE: &str = "switch_language";

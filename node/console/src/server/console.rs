@@ -12,7 +12,7 @@ use tokio::sync::mpsc;
 use crate::server::link_file::Link;
 use crate::server::own_user::OwnUserListener;
 use crate::server::person::Person;
-use crate::server::shared::{ConsoleState, Mode};
+use crate::server::state::{ConsoleState, Mode};
 use crate::server::{guard, routes};
 use crate::tour::tour_stops::Tour;
 

@@ -5,7 +5,7 @@ use axum::response::Response;
 
 use crate::language::Language;
 use crate::server::guard::LANGUAGE;
-use crate::server::shared::ConsoleState;
+use crate::server::state::ConsoleState;
 
 /// How long a browser remembers the language, in seconds.
 const LANGUAGE_S: u32 = 365 * 86_400;

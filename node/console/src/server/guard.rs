@@ -19,8 +19,8 @@ use crate::server::admission::{Admission, AdmittedPerson, NotAdmitted};
 use crate::server::fields::{Fields, is_own};
 use crate::server::moment::Moment;
 use crate::server::notices::Notice;
-use crate::server::shared::ConsoleState;
 use crate::server::sign_in::Session;
+use crate::server::state::ConsoleState;
 
 /// The largest accepted form. A proposal with its text has 512 KiB, and encoding makes it larger.
 const FORM_MAX_BYTES: usize = 4 * 1024 * 1024;

@@ -15,8 +15,8 @@ use crate::messages::problem::Problem;
 use crate::server::fields::Fields;
 use crate::server::person::Person;
 use crate::server::secrets::FormOf;
-use crate::server::shared::ConsoleState;
 use crate::server::sign_in::Session;
+use crate::server::state::ConsoleState;
 
 /// The field with the token of a form.
 pub(crate) const TOKEN: &str = "form_token";

@@ -21,7 +21,7 @@ use crate::server::guard::{CheckedRequest, ROLE};
 use crate::server::notices::Notice;
 use crate::server::request_context::{REQUEST_ID, TOKEN};
 use crate::server::secrets::FormOf;
-use crate::server::shared::ConsoleState;
+use crate::server::state::ConsoleState;
 use crate::tour::people;
 use crate::tour::tour_stops::Tour;
 use crate::{pages, tour};

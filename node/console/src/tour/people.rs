@@ -21,7 +21,7 @@ use crate::server::guard::CheckedRequest;
 use crate::server::person::Person;
 use crate::server::request_context::{REQUEST_ID, TOKEN};
 use crate::server::secrets::FormOf;
-use crate::server::shared::ConsoleState;
+use crate::server::state::ConsoleState;
 use crate::tour::tour_bar;
 
 texts! { struct Words {

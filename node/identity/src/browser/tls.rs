@@ -23,7 +23,7 @@ use crate::certificate;
 use crate::credentials::{CredentialsError, load_pair};
 use crate::dns::DnsName;
 use crate::provider::crypto_provider;
-use crate::shared::Replaceable;
+use crate::replaceable::Replaceable;
 use crate::tls::TlsSetupError;
 
 /// The certificate that the port shows, from any authority that the ministry's browsers trust. The key is never printed.

@@ -3,9 +3,9 @@
 
 use crate::boxed::boxed;
 use crate::database::columns;
-use crate::database::deleted::empty_log;
 use crate::database::metadata::StoreMetadata;
 use crate::database::sql::query;
+use crate::database::wal_cleanup::empty_log;
 use crate::database::{Connection, Database, Dialect, LAST_DESTRUCTION};
 use crate::encryption::rotation;
 use crate::error::StoreError;

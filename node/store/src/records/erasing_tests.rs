@@ -7,7 +7,7 @@ use serde_json::json;
 
 use super::*;
 use crate::NationalStore;
-use crate::approvals::answered::AnsweredCall;
+use crate::approvals::idempotency::AnsweredCall;
 use crate::approvals::request_id::{RequestId, RequestKind};
 use crate::approvals::{ApprovalError, ItemResult, NewApproval};
 use crate::notes::StoredNote;

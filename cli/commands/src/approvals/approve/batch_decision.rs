@@ -13,7 +13,7 @@ use indicatif::{ProgressBar, ProgressStyle};
 
 use super::batch_page::{BatchView, items_table};
 use super::calls::{about, not_approved};
-use super::{batch_signing, item_page, outcome, seen, strike, summary};
+use super::{batch_signing, item_page, outcome, seen_versions, strike, summary};
 use crate::connection::client_errors::Explained as _;
 use crate::connection::session::Session;
 
@@ -51,9 +51,9 @@ async fn decide(
         Failure::usage(format!("--strike: {problem}; nothing was approved")).next(format!("comity approve show {id}"))
     })?;
     let kept = items.iter().filter(|item| item.is_open() && !struck.contains(&item.number));
-    seen::ensure_items_shown(session, id, approval.is_by(node.caller()), kept.clone())?;
+    seen_versions::ensure_items_shown(session, id, approval.is_by(node.caller()), kept.clone())?;
     let kept = kept.map(|item| (item.number, !item.attention.is_empty()));
-    if let Some(warning) = seen::shown_items(session, id).never_shown(kept) {
+    if let Some(warning) = seen_versions::shown_items(session, id).never_shown(kept) {
         session.output.note(&warning);
     }
     let mut signatures = Vec::new();
@@ -109,7 +109,7 @@ fn is_overload(error: &CallError) -> bool {
 async fn report(session: &mut Session<'_>, node: &Node, approval: &Approval) -> Result<(), Failure> {
     let id = &approval.id;
     if approval.state != ApprovalState::Pending {
-        seen::forget(session, id);
+        seen_versions::forget(session, id);
     }
     // INVARIANT: the exit code says what became of the set, whether or not its items can be read afterwards.
     let mut items = BatchItem::without_texts(node, id).await.unwrap_or_else(|error| {

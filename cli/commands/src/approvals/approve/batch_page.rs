@@ -11,7 +11,7 @@ use comity_offline::page::{Page, Style, one_line, table};
 use serde::Serialize;
 
 use super::calls::about;
-use super::{change, item_page, seen, status};
+use super::{change, item_page, seen_versions, status};
 use crate::approvals::batches::{id_in_cell, name_in_cell};
 use crate::connection::client_errors::Explained as _;
 use crate::connection::session::Session;
@@ -57,7 +57,7 @@ pub(super) async fn show(
     let is_all = pages.number(session.output.format()).is_none();
     let number = pages.page.map_or(1, |page| page as usize);
     session.output.working("reading the items");
-    let mut read = seen::shown_items(session, id);
+    let mut read = seen_versions::shown_items(session, id);
     let all = match (is_all, number) {
         (true, _) => BatchItem::all(node, id).await.map_err(refused)?,
         // Only the first page has the summary.
@@ -80,12 +80,12 @@ pub(super) async fn show(
         &one_page
     };
     let to_sign = shown.iter().map(|item| item.to_sign(node)).collect::<Result<Vec<_>, _>>().explained()?;
-    seen::remember(session, approval);
+    seen_versions::remember(session, approval);
     if number == 1 {
         read.warnings.note(&all);
         read.prevented.extend(all.iter().filter(|item| item.is_prevented()).map(|item| item.number));
     }
-    seen::remember_items(session, id, read, shown);
+    seen_versions::remember_items(session, id, read, shown);
     session.output.show(&BatchView { approval, items: shown }, |style| {
         let mut page = Page::new(style);
         for (item, to_sign) in shown.iter().zip(&to_sign) {

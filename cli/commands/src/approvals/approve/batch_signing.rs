@@ -13,7 +13,7 @@ use comity_offline::output::Format;
 use comity_offline::page::one_line;
 
 use super::calls::{about, key_file};
-use super::{seen, status};
+use super::{seen_versions, status};
 use crate::approvals::batches::left_out_table;
 use crate::connection::client_errors::Explained as _;
 use crate::connection::session::Session;
@@ -109,7 +109,7 @@ pub(super) async fn sign(
 async fn checked(session: &mut Session<'_>, node: &Node, approval: &Approval) -> Result<BatchToSign, Failure> {
     session.output.working("checking each command against its text");
     let items = BatchItem::all(node, &approval.id).await.map_err(|error| about(&approval.id).refused(error))?;
-    seen::ensure_items_shown(session, &approval.id, approval.is_by(node.caller()), items.iter())?;
+    seen_versions::ensure_items_shown(session, &approval.id, approval.is_by(node.caller()), items.iter())?;
     BatchToSign::check(node, approval, &items, &BTreeSet::new()).explained()
 }
 

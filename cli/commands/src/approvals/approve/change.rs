@@ -70,14 +70,15 @@ pub(super) fn show(page: &mut Page, details: &Details, is_pending: bool) -> Valu
         page.heading("What becomes of each record");
     }
     for planned in rest.erasures.drain(..) {
-        let fate = crate::personal_data::remains::fate(&planned.parties, &planned.authorities, planned.is_stopped);
+        let fate =
+            crate::personal_data::erasure_residue::fate(&planned.parties, &planned.authorities, planned.is_stopped);
         page.field("record", format!("{}: {fate}", planned.record));
     }
     if !rest.remains.is_empty() {
         page.heading("What the erasure does not remove");
         page.fields(
             "remains",
-            rest.remains.drain(..).filter_map(|remainder| crate::personal_data::remains::line(&remainder)),
+            rest.remains.drain(..).filter_map(|remainder| crate::personal_data::erasure_residue::line(&remainder)),
         );
     }
     rest.records.iter_mut().for_each(upgrade);
@@ -106,7 +107,7 @@ fn show_returning(page: &mut Page, change: &Change) {
     if records.is_some() || newest_leaf.is_some() {
         page.heading("What this store has");
         page.fields("own records", records.map(|count| format!("{count} within your clearance")));
-        page.fields("newest leaf", newest_leaf.map(crate::input::when::local_core));
+        page.fields("newest leaf", newest_leaf.map(crate::input::time_argument::local_core));
         page.prose("If that is less or older than you expect, refuse this, and restore a better copy.");
     }
     page.heading("The clearances and policies that return with this store");

@@ -13,7 +13,7 @@ use super::summary;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 use crate::connection::wire;
-use crate::input::when;
+use crate::input::time_argument;
 
 /// The most pending approvals that are fetched. A node keeps fewer.
 pub(super) const WAITING_MAX: usize = 100_000;
@@ -88,7 +88,7 @@ pub(super) async fn run(session: &mut Session<'_>, wanted: &Filter, limit: usize
     session.output.show(&view, |style| {
         let rows = view.approvals.iter().map(|a| {
             let author = wire::short_id(&a.author.to_string());
-            let due = a.due_day.map_or_else(|| when::local(a.deadline(&zone)), |day| day.to_string());
+            let due = a.due_day.map_or_else(|| time_argument::local(a.deadline(&zone)), |day| day.to_string());
             vec![a.id.to_string(), super::status::in_words(a), a.kind_name.clone(), author, due, summary::of(a)]
         });
         table(style, &["ID", "STATUS", "KIND", "AUTHOR", "DUE", "WHAT"], rows.collect())

@@ -67,11 +67,11 @@ fn sentence(outcome: &Outcome) -> String {
         Outcome::ErasuresBegun { erased, waiting, stopped, remains } => {
             let [erased, waiting, stopped] = [erased, waiting, stopped].map(Vec::clone);
             let begun = Outcome::ErasuresBegun { erased, waiting, stopped, remains: Vec::new() };
-            let lines: Vec<String> = remains.iter().filter_map(crate::personal_data::remains::line).collect();
+            let lines: Vec<String> = remains.iter().filter_map(crate::personal_data::erasure_residue::line).collect();
             format!("{begun}. What remains: {}", lines.join("; "))
         }
         Outcome::Erased { record, remains } => {
-            let lines: Vec<String> = remains.iter().filter_map(crate::personal_data::remains::line).collect();
+            let lines: Vec<String> = remains.iter().filter_map(crate::personal_data::erasure_residue::line).collect();
             format!("{record} is erased. What remains: {}", lines.join("; "))
         }
         Outcome::Expired => "nobody decided before it expired".to_owned(),

@@ -10,7 +10,7 @@ use serde::Serialize;
 
 use super::{outcome, summary};
 use crate::connection::session::Session;
-use crate::input::when;
+use crate::input::time_argument;
 use crate::list::consequences;
 
 /// The state, or that a pending approval has lapsed, and why.
@@ -31,12 +31,12 @@ pub(super) fn show(page: &mut Page, view: &Approval) {
         page.field("about", &view.resource);
     }
     page.field("author", view.author.to_string());
-    page.field("requested", when::local(view.create_time));
+    page.field("requested", time_argument::local(view.create_time));
     page.field("decided by", view.decided_by.as_ref().map(ToString::to_string).unwrap_or_default());
-    page.field("decided", when::local(view.decide_time));
-    page.field("ballot due", when::local(view.ballot_due_time));
+    page.field("decided", time_argument::local(view.decide_time));
+    page.field("ballot due", time_argument::local(view.ballot_due_time));
     page.field("request due", view.due_day.map(|day| day.to_string()).unwrap_or_default());
-    page.field("expires", when::local(view.expire_time));
+    page.field("expires", time_argument::local(view.expire_time));
     page.field("outcome", outcome::in_words(view));
     page.field("if approved", consequences::in_words(&view.consequences));
     if view.signatures_needed > 0 {

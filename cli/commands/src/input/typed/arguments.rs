@@ -19,7 +19,7 @@ use comity_import::{text, typed_date};
 use jiff::civil::Date;
 
 use crate::input::short_ids::ShortIds;
-use crate::input::when;
+use crate::input::time_argument;
 
 /// Parses a keyword or an id, ignoring surrounding spaces and letter case.
 ///
@@ -153,7 +153,8 @@ fn argument(arg: Arg, short: &ShortIds) -> Arg {
         return arg.value_parser(date);
     }
     if is::<Timestamp>(&arg) {
-        return arg.value_parser(|typed: &str| typed.parse().map(|when::TimeArgument(at)| Timestamp::from_jiff(at)));
+        return arg
+            .value_parser(|typed: &str| typed.parse().map(|time_argument::TimeArgument(at)| Timestamp::from_jiff(at)));
     }
     if is::<EntryId>(&arg) {
         return arg.value_parser(entry);
@@ -162,8 +163,9 @@ fn argument(arg: Arg, short: &ShortIds) -> Arg {
         return arg.value_parser(source_record);
     }
     if is::<Date>(&arg) {
-        return arg
-            .value_parser(|typed: &str| when::day(typed).ok_or("expected a day such as 2026-11-23, without a time"));
+        return arg.value_parser(|typed: &str| {
+            time_argument::day(typed).ok_or("expected a day such as 2026-11-23, without a time")
+        });
     }
     if arg.get_action().takes_values() { arg.ignore_case(true) } else { arg }
 }

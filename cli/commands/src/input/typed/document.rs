@@ -9,7 +9,7 @@ use comity_import::{text, typed_date};
 use granit_parser::{Event, Parser, ScalarStyle};
 
 use super::arguments::word;
-use crate::input::when;
+use crate::input::time_argument;
 
 /// Fields with lower-case keywords.
 const LOWER_CASE: [&str; 14] = [
@@ -227,7 +227,7 @@ fn normalized_value<'a>(field: &str, value: &'a str) -> Cow<'a, str> {
         let (first, rest) = single.split_at_checked(1).unwrap_or_default();
         first.to_uppercase() + &rest.to_lowercase()
     } else if TIMES.contains(&field) {
-        return when::with_zone(&single).map_or(single, Cow::Owned);
+        return time_argument::with_zone(&single).map_or(single, Cow::Owned);
     } else if field == "value" {
         let number = text::number_as_issued(&single);
         let issued = (*number != *single).then(|| number.into_owned());

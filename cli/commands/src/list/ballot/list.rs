@@ -17,7 +17,7 @@ use super::names;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 use crate::connection::wire;
-use crate::input::when;
+use crate::input::time_argument;
 
 /// The most ballots that are fetched.
 const FETCHED_MAX: usize = 100_000;
@@ -112,10 +112,10 @@ fn cells(ballots: &[&Ballot]) -> Option<Vec<String>> {
         tally(ballots.iter().map(|ballot| ballot.kind.to_string())),
         tally(ballots.iter().map(|ballot| ballot.state.to_string())),
         tally(ballots.iter().map(|ballot| details(ballot))),
-        or_dash(when::minute(ballots.iter().filter_map(|ballot| ballot.due_time).min())),
+        or_dash(time_argument::minute(ballots.iter().filter_map(|ballot| ballot.due_time).min())),
         first.proposer.to_string(),
         or_dash(entry),
-        when::day_of(&when::minute(first.table_time)),
+        time_argument::day_of(&time_argument::minute(first.table_time)),
     ])
 }
 

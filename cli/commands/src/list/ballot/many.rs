@@ -12,7 +12,7 @@ use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use comity_offline::page::{Style, table};
 
-use super::chosen::BallotSelection;
+use super::selection::BallotSelection;
 use crate::approvals::approve;
 use crate::approvals::batches::{left_out_table, name_in_cell, set_refused};
 use crate::connection::client_errors::{Explain as _, Explained as _};

@@ -5,7 +5,7 @@ use comity_core::counted;
 use comity_offline::member_codes::joined;
 
 use super::outcome;
-use crate::input::when::local_instant;
+use crate::input::time_argument::local_instant;
 
 pub(super) fn in_words(ballot: &Ballot) -> String {
     if !ballot.is_open() {

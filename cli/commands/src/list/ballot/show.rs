@@ -9,7 +9,7 @@ use comity_offline::member_codes::joined;
 use comity_offline::page::{Page, Style};
 
 use super::{next, outcome};
-use crate::input::when;
+use crate::input::time_argument;
 use crate::list::{consequences, tabled_page};
 
 pub(super) fn page(style: &Style, ballot: &Ballot, tabled: &TabledCommand) -> String {
@@ -40,8 +40,8 @@ pub(super) fn page(style: &Style, ballot: &Ballot, tabled: &TabledCommand) -> St
         page.field("waited", format!("{} for unreachable members", counted(ballot.waited_days, "day")));
     }
     // Both are in list time, which advances only when enough members attest a later time.
-    page.field("tabled", when::by_list(ballot.table_time));
-    page.field("list time now", when::by_list(ballot.list_time));
+    page.field("tabled", time_argument::by_list(ballot.table_time));
+    page.field("list time now", time_argument::by_list(ballot.list_time));
     page.fields(
         "votes",
         ballot.votes.iter().map(|vote| {
@@ -93,18 +93,21 @@ fn silence_part(page: &mut Page, silence: &Silence, is_open: bool) {
     page.heading("Silence");
     page.fields(
         "acknowledged",
-        silence.acknowledged.iter().map(|notice| format!("{:8}  {}", notice.member, when::by_list(notice.time))),
+        silence
+            .acknowledged
+            .iter()
+            .map(|notice| format!("{:8}  {}", notice.member, time_argument::by_list(notice.time))),
     );
     let missing = joined(&silence.absent, ", ");
     page.field(if silence.notice_over { "absent" } else { "not yet" }, missing);
     page.field("objection", &silence.objection);
     let over = if silence.notice_over { " (passed)" } else { "" };
-    page.field("notice until", format!("{}{over}", when::by_list(silence.notice_until)));
+    page.field("notice until", format!("{}{over}", time_argument::by_list(silence.notice_until)));
     let days = match silence.days_left {
         1 => "1 working day is left".to_owned(),
         days => format!("{days} working days are left"),
     };
-    match when::by_list(silence.complete_time) {
+    match time_argument::by_list(silence.complete_time) {
         // A closed ballot has no deadline.
         _ if !is_open => {}
         complete if complete.is_empty() => {
@@ -115,9 +118,9 @@ fn silence_part(page: &mut Page, silence: &Silence, is_open: bool) {
     for hold in &silence.holds {
         page.heading(&format!("Hold of {}", hold.member));
         page.field("reason", &hold.reason);
-        page.field("placed", when::by_list(hold.place_time));
+        page.field("placed", time_argument::by_list(hold.place_time));
         let extended = if hold.extended { " (extended)" } else { "" };
-        page.field("until", format!("{}{extended}", when::by_list(hold.until)));
+        page.field("until", format!("{}{extended}", time_argument::by_list(hold.until)));
         page.field("extension by", joined(&hold.extension_by, ", "));
         page.field("ended", text_or_empty(hold.ended));
     }

@@ -16,7 +16,7 @@ use comity_publish::{FollowedFolder, FollowedList, How, Index, Pages, PublishErr
 use comity_system::list_file;
 use serde::Serialize;
 
-use super::checked;
+use super::cache;
 use super::options::PublishOptions;
 use crate::connection::session::Session;
 use crate::list::export;
@@ -86,16 +86,16 @@ pub(super) async fn once(
     }
     let how = How { pages, replaces_edited: options.replace_edited };
     let dir = &options.dir;
-    let kept = checked::folder(session, dir);
+    let kept = cache::folder(session, dir);
     let published = match &mut followed {
         Some(folder) => folder.publish(proven, how).map(|published| (published, None)),
-        None => comity_publish::publish_after(dir, proven, how, kept.as_deref().and_then(checked::read)),
+        None => comity_publish::publish_after(dir, proven, how, kept.as_deref().and_then(cache::read)),
     };
     // Remember the verification even if publishing failed.
-    if let Some(path) = checked::list(session, genesis)
+    if let Some(path) = cache::list(session, genesis)
         && let Some(now) = list.checked().filter(|now| before.as_ref() != Some(*now))
     {
-        checked::write(&path, now);
+        cache::write(&path, now);
     }
     let (published, known) = published.map_err(|error| refused(dir, &error))?;
     let view = PublishedView { dir: dir.display().to_string(), pages: published.pages, index: published.index };
@@ -124,7 +124,7 @@ pub(super) async fn once(
     // Update the cache last, so that it does not delay the publication.
     let known = known.as_ref().or_else(|| followed.and_then(|folder| folder.known()));
     if let (Some(path), Some(known)) = (kept, known) {
-        checked::write(&path, known);
+        cache::write(&path, known);
     }
     Ok(view.index.size)
 }

@@ -12,10 +12,10 @@ use comity_offline::page::clean;
 use comity_publish::{FollowedFolder, FollowedList};
 
 use super::attempt::{NotPublished, once};
-use super::checked;
+use super::cache;
 use super::options::PublishOptions;
-use crate::connection::following::{StreamEnd, retry_or_fail, retry_or_refuse};
 use crate::connection::refusal::CallContext;
+use crate::connection::resuming_stream::{StreamEnd, retry_or_fail, retry_or_refuse};
 use crate::connection::session::Session;
 use crate::node::node_process::stopped;
 
@@ -36,14 +36,14 @@ pub(super) async fn run(
     genesis: &Arc<Genesis>,
     list: &mut FollowedList,
 ) -> Result<(), Failure> {
-    let known = checked::folder(session, &options.dir).as_deref().and_then(checked::read);
+    let known = cache::folder(session, &options.dir).as_deref().and_then(cache::read);
     let mut folder = FollowedFolder::new(&options.dir, known);
     let followed = tokio::select! {
         followed = follow(session, options, genesis, list, &mut folder) => followed,
         () = stopped() => Ok(()),
     };
-    if let (Some(path), Some(known)) = (checked::folder(session, &options.dir), folder.end()) {
-        checked::write(&path, &known);
+    if let (Some(path), Some(known)) = (cache::folder(session, &options.dir), folder.end()) {
+        cache::write(&path, &known);
     }
     followed
 }

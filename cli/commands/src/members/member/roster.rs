@@ -11,7 +11,7 @@ use comity_offline::page::{Page, Style, table};
 
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
-use crate::input::when;
+use crate::input::time_argument;
 
 pub(super) async fn fetch(node: &Node) -> Result<Roster, Failure> {
     let asked = CallContext::about("members", "comity node status");
@@ -36,7 +36,7 @@ fn page(style: &Style, view: &Roster) -> String {
         vec![
             m.member.to_string(),
             m.status.to_string(),
-            when::minute(m.since),
+            time_argument::minute(m.since),
             part(m).to_owned(),
             if m.implements.is_empty() { "-".to_owned() } else { implements(m) },
             m.ceiling.to_string(),
@@ -76,7 +76,7 @@ pub(super) async fn show(session: &mut Session<'_>, member: MemberId) -> Result<
     session.output.show(&view, |style| {
         let mut page = Page::new(style);
         page.heading(&format!("{}  {}", view.member, view.status));
-        page.field("since", when::by_list(view.since));
+        page.field("since", time_argument::by_list(view.since));
         page.field("part", part(&view));
         page.field("implements", implements(&view));
         page.field("trust domain", &view.trust_domain);
@@ -84,7 +84,7 @@ pub(super) async fn show(session: &mut Session<'_>, member: MemberId) -> Result<
         page.field("for the public", view.contact.as_ref().map(ToString::to_string).unwrap_or_default());
         page.field("ceiling", view.ceiling.to_string());
         page.field("node", format!("incarnation {}", view.incarnation));
-        let attested = when::local(view.attest_time);
+        let attested = time_argument::local(view.attest_time);
         page.field("attested", if attested.is_empty() { attested } else { format!("{attested} (by its own clock)") });
         let revoked = |revoked: bool| if revoked { " (revoked)" } else { "" };
         page.field("decision key", format!("{}{}", with_id(&view.decision_key), revoked(view.decision_revoked)));

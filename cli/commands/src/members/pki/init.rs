@@ -16,7 +16,7 @@ use super::overwrite::{Overwrite, check_overwrite};
 use super::passphrase::PassphraseOptions;
 use super::roots::read_roots;
 use crate::connection::session::Session;
-use crate::input::when;
+use crate::input::time_argument;
 
 #[derive(Debug, Clone, Args)]
 pub(crate) struct InitOptions {
@@ -99,8 +99,10 @@ pub(super) fn run(session: &mut Session<'_>, options: InitOptions) -> Result<(),
         page.field("trust domain", &view.trust_domain);
         page.field("ceiling", row.ceiling.to_string());
         match &authority {
-            Some(authority) => page
-                .field("authority", format!("ca.pem, ca.key; valid until {}", when::local_core(authority.not_after()))),
+            Some(authority) => page.field(
+                "authority",
+                format!("ca.pem, ca.key; valid until {}", time_argument::local_core(authority.not_after())),
+            ),
             None => page.fields("own PKI's root", &view.roots),
         }
         page.fields("decision key", [DECISION_KEY_FILE, &view.decision_key]);

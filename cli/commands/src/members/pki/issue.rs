@@ -15,7 +15,7 @@ use super::overwrite::{Overwrite, check_overwrite};
 use super::passphrase::new_text;
 use super::{browser, console_authority};
 use crate::connection::session::Session;
-use crate::input::when;
+use crate::input::time_argument;
 
 #[derive(Debug, Clone, Args)]
 pub(crate) struct IssueOptions {
@@ -82,7 +82,7 @@ pub(super) fn run(session: &mut Session<'_>, options: &IssueOptions) -> Result<(
         page.field("certificate", &view.certificate);
         page.field("key", &view.key);
         page.fields("DNS names", &view.dns_names);
-        page.field("valid until", when::local_core(issued.not_after));
+        page.field("valid until", time_argument::local_core(issued.not_after));
         page.finish()
     })?;
     let next = match role {

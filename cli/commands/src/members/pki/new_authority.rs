@@ -17,7 +17,7 @@ use serde::Serialize;
 use super::folder::{BROWSER_FOLDER, FolderOptions, MEMBER_FILE, in_folder};
 use super::passphrase::PassphraseOptions;
 use crate::connection::session::Session;
-use crate::input::when;
+use crate::input::time_argument;
 
 #[derive(Debug, Clone, Args)]
 pub(crate) struct NewAuthorityOptions {
@@ -75,7 +75,7 @@ pub(super) fn run(session: &mut Session<'_>, options: &NewAuthorityOptions) -> R
         page.field("trust domain", &view.trust_domain);
         page.field(
             "authority",
-            format!("{}, valid until {}", view.certificate, when::local_core(authority.not_after())),
+            format!("{}, valid until {}", view.certificate, time_argument::local_core(authority.not_after())),
         );
         page.fields("the former one", &view.former);
         page.finish()

@@ -12,7 +12,7 @@ use serde::Serialize;
 use super::browser;
 use super::passphrase::new_text;
 use crate::connection::session::Session;
-use crate::input::when;
+use crate::input::time_argument;
 
 #[derive(Debug, Clone, Args)]
 pub(crate) struct PackOptions {
@@ -35,7 +35,8 @@ pub(super) fn run(session: &mut Session<'_>, options: &PackOptions) -> Result<()
         return Err(Failure::error(format!("{}: a browser needs a person's certificate", certificate.display())));
     }
     if holder.not_after() < comity_system::now() {
-        let message = format!("{}: it expired at {}", certificate.display(), when::local_core(holder.not_after()));
+        let message =
+            format!("{}: it expired at {}", certificate.display(), time_argument::local_core(holder.not_after()));
         return Err(Failure::error(message).next("ask your administrator for the renewed certificate"));
     }
     let chain_pem = key_file::read_public(certificate).map_err(Failure::error)?;
@@ -50,7 +51,7 @@ pub(super) fn run(session: &mut Session<'_>, options: &PackOptions) -> Result<()
         let mut page = Page::new(style);
         page.heading(&view.id);
         page.field("file", &view.file);
-        page.field("valid until", when::local_core(holder.not_after()));
+        page.field("valid until", time_argument::local_core(holder.not_after()));
         page.finish()
     })?;
     session.output.note("next:  import it into your browser. Keep the key: the renewed certificate is packed with it");

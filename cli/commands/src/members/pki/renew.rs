@@ -27,7 +27,7 @@ use super::node_lists::{NodeLists, NodeOptions};
 use super::passphrase::PassphraseOptions;
 use super::revoked::KnownRevocations;
 use crate::connection::session::Session;
-use crate::input::when;
+use crate::input::time_argument;
 
 /// A new authority needs an approval and a new certificate for everybody, so the warning comes early.
 const AUTHORITY_WARNING_S: i64 = 90 * 86_400;
@@ -83,7 +83,7 @@ pub(super) async fn run(session: &mut Session<'_>, options: &RenewOptions, now: 
         if authority.not_after().as_seconds() - now.as_seconds() < AUTHORITY_WARNING_S {
             session.output.note(&format!(
                 "warning: the authority expires at {}, and no certificate can outlive it:  comity pki new-authority{}",
-                when::local_core(authority.not_after()),
+                time_argument::local_core(authority.not_after()),
                 options.folder.typed()
             ));
         }

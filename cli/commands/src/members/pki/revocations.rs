@@ -7,7 +7,7 @@ use comity_offline::page::{Page, Style, table};
 
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
-use crate::input::when;
+use crate::input::time_argument;
 
 pub(super) async fn run(session: &mut Session<'_>) -> Result<(), Failure> {
     let node = Box::pin(session.node()).await?;
@@ -41,8 +41,8 @@ pub(super) fn lists_table(style: &Style, lists: &[RevocationListInfo]) -> String
             format!("{kind} {}{partition}", list.issuer),
             list.number.clone(),
             list.revoked.to_string(),
-            when::minute(list.made_at),
-            when::minute(list.next_due) + overdue,
+            time_argument::minute(list.made_at),
+            time_argument::minute(list.next_due) + overdue,
         ]
     };
     table(style, &["MEMBER", "SIGNED BY", "NUMBER", "REVOKED", "MADE", "NEXT DUE"], lists.iter().map(row).collect())

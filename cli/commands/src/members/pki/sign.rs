@@ -18,7 +18,7 @@ use super::node_lists::NodeOptions;
 use super::request::{COMPARED_DIGITS, fingerprint};
 use super::revoked::{CertificateStatus, KnownRevocations};
 use crate::connection::session::Session;
-use crate::input::when;
+use crate::input::time_argument;
 
 #[derive(Debug, Clone, Args)]
 pub(crate) struct SignOptions {
@@ -61,7 +61,7 @@ pub(super) async fn run(session: &mut Session<'_>, options: &SignOptions) -> Res
         page.field("certificate", &view.certificate);
         page.field("fingerprint", &view.fingerprint);
         page.fields("DNS names", &view.dns_names);
-        page.fields("valid until", not_after.map(when::local_core));
+        page.fields("valid until", not_after.map(time_argument::local_core));
         page.finish()
     })?;
     if let Some(asked) = request.asks_for.filter(|asked| *asked != id) {

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use comity_client::answer::{ConnectionState, Partner};
 use comity_offline::page::{Style, table};
 
-use crate::input::when::span;
+use crate::input::time_argument::span;
 
 const HEADINGS: [&str; 9] =
     ["PARTNER", "STATUS", "HEARD", "QUEUED", "UNRECEIPTED", "LAST RECEIPT", "COPIES", "ROUND TRIP", "VERSION"];

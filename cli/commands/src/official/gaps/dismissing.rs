@@ -14,7 +14,7 @@ use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 use crate::connection::wire;
 use crate::input::selection::Selection;
-use crate::input::when;
+use crate::input::time_argument;
 
 /// The most gaps that a node dismisses at once.
 const GAPS_MAX: usize = 1_000;
@@ -62,7 +62,7 @@ pub(super) async fn dismissed(selection: &Selection, session: &mut Session<'_>) 
     let view = DismissedView { dismissed: found };
     session.output.show(&view, |style| {
         let rows = view.dismissed.iter().map(|d| {
-            let decided = when::minute(d.time);
+            let decided = time_argument::minute(d.time);
             let what = format!("{}: {}", d.kind_name.replace('_', " "), d.what);
             vec![
                 d.subject.clone(),

@@ -19,7 +19,7 @@ use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 use crate::connection::wire;
 use crate::input::selection::Limit;
-use crate::input::{typed, when};
+use crate::input::{time_argument, typed};
 use crate::official::matching;
 use crate::records::draft_file::{with_version_line, without_version_line};
 
@@ -249,7 +249,11 @@ async fn history(limit: Limit, session: &mut Session<'_>) -> Result<(), Failure>
     let view = HistoryView { versions: found };
     session.output.show(&view, |style| {
         let rows = view.versions.iter().map(|v| {
-            vec![v.version.to_string(), when::minute(v.time), wire::short_id(&text_or_empty(v.author.as_ref()))]
+            vec![
+                v.version.to_string(),
+                time_argument::minute(v.time),
+                wire::short_id(&text_or_empty(v.author.as_ref())),
+            ]
         });
         table(style, &["VERSION", "APPLIED", "BY"], rows.collect())
     })?;

@@ -11,7 +11,7 @@ use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 use crate::connection::wire;
 use crate::input::selection::Limit;
-use crate::input::when;
+use crate::input::time_argument;
 
 pub(super) async fn run(of: Option<Slug>, limit: Limit, session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;
@@ -24,7 +24,7 @@ pub(super) async fn run(of: Option<Slug>, limit: Limit, session: &mut Session<'_
             let day = s.published.map_or_else(|| "-".to_owned(), |day| day.to_string());
             let kept = if s.programmes.is_empty() { "all".to_owned() } else { s.programmes.join(", ") };
             let by = wire::short_id(&s.author.to_string());
-            [vec![s.list.to_string(), day], counts.to_vec(), vec![kept, when::minute(s.time), by]].concat()
+            [vec![s.list.to_string(), day], counts.to_vec(), vec![kept, time_argument::minute(s.time), by]].concat()
         });
         let headings =
             ["LIST", "OF", "SNAPSHOT", "RECORDS", "ADDED", "CHANGED", "REMOVED", "PROGRAMMES", "IMPORTED", "BY"];
@@ -47,7 +47,7 @@ pub(super) async fn run(of: Option<Slug>, limit: Limit, session: &mut Session<'_
 /// Names the lists whose import is overdue.
 pub(crate) fn warn_of_stale(newest: &[Snapshot], session: &mut Session<'_>) {
     for Snapshot { list, status, .. } in newest.iter().filter(|snapshot| snapshot.is_stale()) {
-        let last = when::minute(status.as_ref().and_then(|status| status.imported));
+        let last = time_argument::minute(status.as_ref().and_then(|status| status.imported));
         session.output.note(&format!(
             "warning: {list} was last imported {last}: import its newest file, or if it has closed  \
              comity import retire {list}"

@@ -8,7 +8,7 @@ use serde_json::json;
 
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
-use crate::input::when;
+use crate::input::time_argument;
 
 pub(super) async fn run(session: &mut Session<'_>, entry: Option<&EntryId>) -> Result<(), Failure> {
     let dossiers = dossier::list(&session.node().await?, entry).await;
@@ -29,11 +29,11 @@ fn describe(page: &mut Page, dossier: &Dossier) {
     page.heading(&one_line(&format!("{approval}  on {entry}, for {authority} ({case})")));
     page.field("marking", &dossier.banner);
     page.field("exhibits", dossier.exhibits.to_string());
-    page.field("approved", when::minute(dossier.approve_time));
+    page.field("approved", time_argument::minute(dossier.approve_time));
     let written = match dossier.write_time {
         None if dossier.is_given => "unknown: see the access log".to_owned(),
         None => "no".to_owned(),
-        time => when::minute(time),
+        time => time_argument::minute(time),
     };
     page.field("written", written);
     page.fields("told", changes.iter().filter(|it| it.is_told).map(|it| &it.message));

@@ -16,7 +16,7 @@ use serde::Serialize;
 use crate::approvals::approve;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
-use crate::input::when;
+use crate::input::time_argument;
 use crate::records;
 use crate::records::draft_file;
 use crate::records::draft_file::VersionedDocument;
@@ -64,7 +64,7 @@ pub(super) async fn show(session: &mut Session<'_>, as_document: bool) -> Result
     session.output.show(&view, |style| {
         let mut page = Page::new(style);
         page.heading(&format!("Clearances, version {}", view.version));
-        page.field("applied", when::local(view.apply_time));
+        page.field("applied", time_argument::local(view.apply_time));
         page.field("author", view.author.to_string());
         page.field("approver", view.approver.to_string());
         let mut text = page.finish();

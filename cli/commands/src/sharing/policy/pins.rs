@@ -10,7 +10,7 @@ use comity_offline::page::{Page, table};
 use crate::approvals::approve;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
-use crate::input::when;
+use crate::input::time_argument;
 use crate::records;
 use crate::records::draft_file;
 use crate::records::draft_file::VersionedDocument;
@@ -86,13 +86,13 @@ fn show(session: &mut Session<'_>, found: &PinnedKeys) -> Result<(), Failure> {
         let pinning =
             if found.pins.enforced { "on: only these keys" } else { "off: any certificate of your authority" };
         page.field("pinning", pinning);
-        page.fields("applied", found.apply_time.map(|at| when::local(Some(at))));
+        page.fields("applied", found.apply_time.map(|at| time_argument::local(Some(at))));
         page.fields("author", found.author.iter().map(ToString::to_string));
         page.fields("approver", found.approver.iter().map(ToString::to_string));
         page.fields("imports only", &found.pins.imports_only);
         page.fields("read only", &found.pins.read_only);
         page.fields("drafts only", &found.pins.drafts_only);
-        let unconfirmed = |at| format!("a change on the node's machine, {}", when::local(Some(at)));
+        let unconfirmed = |at| format!("a change on the node's machine, {}", time_argument::local(Some(at)));
         page.fields("UNCONFIRMED", found.unconfirmed_time.map(unconfirmed));
         let rows = found.pins.pins().map(|(name, role, key)| vec![name.to_owned(), role.to_string(), key.to_string()]);
         let (mut text, rows) = (page.finish(), Vec::from_iter(rows));

@@ -10,7 +10,7 @@ use comity_offline::page::{Page, Style, one_line, table};
 
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
-use crate::input::when;
+use crate::input::time_argument;
 use crate::node::node_status::warning_note;
 use crate::records::view::title;
 
@@ -146,7 +146,7 @@ impl Situation {
 
 /// Describes a party with its terms, such as `DE until 2027-03-01 12:00, in proceedings, for: case 7/27`.
 fn with_terms(terms: &ReportedTerms) -> String {
-    let until = terms.until.map(|end| format!(" until {}", when::local_instant(end))).unwrap_or_default();
+    let until = terms.until.map(|end| format!(" until {}", time_argument::local_instant(end))).unwrap_or_default();
     let used = terms.intended_use.map(|it| format!(", {}", it.in_words())).unwrap_or_default();
     let purpose = if terms.purpose.is_empty() { String::new() } else { format!(", for: {}", one_line(&terms.purpose)) };
     format!("{}{until}{used}{purpose}", terms.party)

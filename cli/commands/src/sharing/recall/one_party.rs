@@ -12,7 +12,7 @@ use comity_offline::page::table;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 use crate::input::selection::Limit;
-use crate::input::when;
+use crate::input::time_argument;
 use crate::records::holders::{MAY_BE_INCOMPLETE, state_in_words, view_in_words};
 use crate::records::view::title;
 
@@ -46,7 +46,7 @@ pub(super) async fn list(session: &mut Session<'_>, party: MemberId, limit: Limi
                 banner_in_cell(&held.banner),
                 view_in_words(held.holder.view).to_owned(),
                 version_of(&held.holder),
-                when::minute(held.holder.since),
+                time_argument::minute(held.holder.since),
                 state_in_words(held.holder.state).to_owned(),
             ]
         });

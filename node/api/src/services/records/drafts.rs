@@ -14,8 +14,8 @@ use tonic::{Request, Status};
 
 use crate::caller::{Caller, context};
 use crate::convert::{self, parse};
+use crate::idempotency::Repeatable;
 use crate::paging::PAGE_MAX;
-use crate::repeated::Repeatable;
 use crate::status;
 
 const KEY_MAX_CHARS: usize = 64;

@@ -9,10 +9,10 @@ use comity_store::records::{NewRecord, RecordState, Revision, StoredRecord};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
+use crate::idempotency::{CreatedResource, create_once};
 use crate::records::drafting::RecordEditor;
 use crate::records::reading::shown::ShownRecord;
 use crate::records::view::RecordView;
-use crate::repeated::{CreatedResource, create_once};
 
 /// What an edit does if the record is shared.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -23,7 +23,7 @@ use crate::list::text_change::{self, TextChange};
 use crate::messages::problem::Problem;
 use crate::pages::approvals::cautions::cautions;
 use crate::records::case::translation_label;
-use crate::records::gist::{self, Excerpt};
+use crate::records::summary::{self, Excerpt};
 use crate::records::translations;
 use crate::server::request_context::RequestContext;
 
@@ -211,13 +211,13 @@ async fn texts_of(context: &RequestContext, tabled: &[TabledCommand]) -> Result<
 /// about members or rules.
 fn who(language: Language, tabled: &TabledCommand, amendment: Option<&Amendment>, texts: &Texts) -> String {
     if let Some(amendment) = amendment {
-        return gist::who(language, &amendment.after().subject);
+        return summary::who(language, &amendment.after().subject);
     }
     if let TabledText::Subject(part) = tabled.text() {
-        return gist::who(language, &part.subject);
+        return summary::who(language, &part.subject);
     }
     let subjects = tabled.motion().entries().filter_map(|entry| texts.get(entry)).map(|part| &part.subject);
-    language.and_list(subjects.map(|it| format!("{} ({})", it.primary_name(), gist::who(language, it))).collect())
+    language.and_list(subjects.map(|it| format!("{} ({})", it.primary_name(), summary::who(language, it))).collect())
 }
 
 /// `None` unless the ballot is on an amendment, and open.

@@ -8,7 +8,7 @@ use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Fact};
 use crate::list::text_change::TextChange;
 use crate::records::case::{event_cell, incident_cell};
-use crate::records::gist::Excerpt;
+use crate::records::summary::Excerpt;
 
 texts! { struct Words {
     attacks: "Attacks and roles", "Attaques et rôles";

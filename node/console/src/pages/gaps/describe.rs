@@ -11,7 +11,7 @@ use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Table, Tone};
 use crate::pages::list_work::gap_address;
 use crate::records::case::source_record;
-use crate::records::gist::Excerpt;
+use crate::records::summary::Excerpt;
 use crate::server::request_context::RequestContext;
 
 texts! { pub(super) struct Words {

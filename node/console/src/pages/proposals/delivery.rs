@@ -8,7 +8,7 @@ use crate::language::capitalised;
 use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Tone};
 use crate::messages::problem::Problem;
-use crate::pages::asked::PendingRequests;
+use crate::pages::pending_requests::PendingRequests;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {

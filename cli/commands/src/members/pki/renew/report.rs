@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use super::renewal::{Renewal, Status};
 use crate::connection::session::Session;
-use crate::input::when;
+use crate::input::time_argument;
 use crate::members::pki::folder::FolderOptions;
 
 pub(super) fn show(
@@ -32,7 +32,11 @@ pub(super) fn show(
             return format!("{}: no certificates of nodes or people", folder.path().display());
         }
         let row = |renewal: &Renewal, kind: &str| {
-            vec![renewal.label() + kind, in_words(renewal.status).to_owned(), when::local_core(renewal.valid_until())]
+            vec![
+                renewal.label() + kind,
+                in_words(renewal.status).to_owned(),
+                time_argument::local_core(renewal.valid_until()),
+            ]
         };
         let rows = renewals.iter().map(|it| row(it, "")).chain(browsers.iter().map(|it| row(it, " (browser)")));
         table(style, &["CERTIFICATE", "STATUS", "VALID UNTIL"], rows.collect())
@@ -52,7 +56,7 @@ pub(super) fn show(
     } else if has(Status::Due) && dry_run {
         session.output.note("next:  repeat this without --dry-run");
     } else if let Some(at) = first_expiry.filter(|_| !has(Status::Due)) {
-        session.output.note(&format!("next:  repeat this before {}", when::local_core(at)));
+        session.output.note(&format!("next:  repeat this before {}", time_argument::local_core(at)));
     }
     Ok(())
 }

@@ -12,7 +12,7 @@ use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use serde::{Serialize, Serializer};
 
-use crate::input::when;
+use crate::input::time_argument;
 use crate::members::pki::certificates::{authorities, certificates_in, current_files};
 use crate::members::pki::folder::FolderOptions;
 
@@ -65,7 +65,7 @@ impl SelectionOptions {
             format!(
                 "--name covers only the certificates that this folder knows. Its newest for {name} is of {}. One that was issued since, with \
                  another copy of the folder, stays valid: revoke it with that copy, or with --serial",
-                when::local_core(newest)
+                time_argument::local_core(newest)
             )
         }))
     }

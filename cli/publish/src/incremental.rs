@@ -9,7 +9,7 @@ use comity_core::members::genesis::Genesis;
 
 use crate::error::PublishError;
 use crate::folder::{How, PublishResult, replace};
-use crate::known::KnownFolder;
+use crate::folder_state::KnownFolder;
 use crate::proven::ProvenList;
 use crate::replaced::PublicationCache;
 

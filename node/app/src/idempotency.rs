@@ -8,7 +8,7 @@ use std::time::Duration;
 use comity_core::messages::reason::Reason;
 use comity_core::values::canonical::Hex32;
 use comity_core::{SpiffeId, Timestamp};
-use comity_store::approvals::answered::{AnsweredCall, AnsweredCalls, RequestLock};
+use comity_store::approvals::idempotency::{AnsweredCall, AnsweredCalls, RequestLock};
 use comity_store::approvals::request_id::{RequestId, RequestKind};
 use comity_store::{NationalStore, StoreError};
 
