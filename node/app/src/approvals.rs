@@ -80,7 +80,7 @@ pub struct Fields {
     services: ApprovalServices,
 }
 
-/// The rooms that carry out approved actions.
+/// The services that carry out approved actions.
 pub struct ApprovalServices {
     pub(crate) members: Members,
     pub(crate) monitor: NodeMonitor,

@@ -1,4 +1,4 @@
-//! The use cases of a node. Each subject has a *room*: a type that owns its state. [`Node`] holds the rooms together.
+//! The use cases of a node. Each subject has a *service*: a type that owns its state. [`Node`] holds the services together.
 //!
 //! Depends on core, policy, store and consensus, and not on gRPC, TLS or protobuf. Callers are verified SPIFFE ids, and
 //! results are domain types. This crate reads the clock and the random source for the domain.

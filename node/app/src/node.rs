@@ -1,4 +1,4 @@
-//! The node: it holds the rooms together.
+//! The node: it holds the services together.
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
@@ -81,7 +81,7 @@ pub struct NodeParts {
     pub keys: Keys,
 }
 
-/// One member's node, with all its rooms.
+/// One member's node, with all its services.
 pub struct Node {
     /// Who belongs to the federation.
     pub members: Members,
@@ -136,7 +136,7 @@ impl std::fmt::Debug for Node {
 }
 
 impl Node {
-    /// Creates the rooms in order, and gives each the earlier ones that it needs.
+    /// Creates the services in order, and gives each the earlier ones that it needs.
     pub fn new(parts: NodeParts) -> Self {
         let NodeParts { store, consensus, .. } = parts;
         let stopping = watch::Sender::new(false);

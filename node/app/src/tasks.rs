@@ -46,7 +46,7 @@ use crate::service::app_service;
 pub(crate) const COMPARISON_WAIT: Duration = Duration::from_secs(20);
 
 app_service! {
-    /// Derives each person's tasks from the other rooms.
+    /// Derives each person's tasks from the other services.
     Tasks
 }
 

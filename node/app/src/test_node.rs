@@ -1,4 +1,4 @@
-//! A separate node for each test of a room, and sample data.
+//! A separate node for each test of a service, and sample data.
 //!
 //! The node is that of FR, with a SQLite store in a temporary folder and the list's log in memory. DE and CA are
 //! recipients. So FR decides alone, and calls no other node. Until a table is applied, everybody is cleared to SECRET.

@@ -38,7 +38,7 @@ pub struct ItemQuery {
     pub without_texts: bool,
     /// Empty for all.
     pub numbers: BTreeSet<usize>,
-    /// For a batch of reviews. They come from a room that this one cannot use.
+    /// For a batch of reviews. They come from a service that this one cannot use.
     pub gaps: GapsOfEntries,
 }
 

@@ -1,4 +1,4 @@
-//! What the sources of tasks read: the other rooms, and who is asking.
+//! What the sources of tasks read: the other services, and who is asking.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -29,7 +29,7 @@ use crate::records::services::RecordServices;
 use crate::records::visibility::approval_basis::Basis;
 use crate::tasks::item::Item;
 
-/// The rooms from which tasks are derived.
+/// The services from which tasks are derived.
 pub struct TaskServices {
     pub(crate) store: NationalStore,
     pub(crate) access_log: AccessLog,
