@@ -1,4 +1,5 @@
 //! `comity audit`: reading and reviewing the access log, and proving that nobody changed it.
+//! It uses `connection`, `input`, `node` and `list`.
 
 mod access;
 mod anomalies;

@@ -1,4 +1,5 @@
 //! How a command reaches its node, and what it makes of the node's answers and refusals.
+//! It uses `input`.
 
 pub(crate) mod client_errors;
 pub(crate) mod context;

@@ -1,4 +1,5 @@
 //! Reads what people type or save: keywords, ids, times, and the options that shorten a list.
+//! It uses `connection` and `records`.
 
 pub(crate) mod id_file;
 pub(crate) mod selection;

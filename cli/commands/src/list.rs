@@ -1,4 +1,5 @@
-//! `comity list`: the agreed list, its history, and its proof.
+//! The commands for the agreed list and the decisions on it: `list`, `ballot`, `measure` and `delisting`.
+//! It mainly uses `connection`, `input`, `approvals` and `records`.
 
 mod attacks;
 pub(crate) mod ballot;

@@ -1,4 +1,5 @@
 //! The commands that show a node, or run something beside it: `node`, `console` and `demo`.
+//! It uses `input`, `connection` and `approvals`.
 
 pub(crate) mod console;
 pub(crate) mod demonstration;

@@ -1,4 +1,5 @@
 //! The commands for official lists: `import`, `match` and `gaps`.
+//! It uses `connection`, `input` and `records`.
 
 pub(crate) mod gaps;
 pub(crate) mod importing;

@@ -1,4 +1,5 @@
 //! `comity personal-data`: finds and erases what this member holds on a person.
+//! It uses `connection`, `input`, `approvals` and `records`.
 
 mod copy;
 mod erase;

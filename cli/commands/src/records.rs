@@ -1,4 +1,5 @@
-//! Records: what the nouns `proposal`, `incident`, `evidence`, `opinion` and `inquiry` have in common.
+//! The commands for records, `proposal`, `incident`, `evidence`, `opinion` and `inquiry`, and what they have in common.
+//! It mainly uses `connection`, `input`, `approvals` and `sharing`.
 
 pub(crate) mod changes;
 pub(crate) mod documents;

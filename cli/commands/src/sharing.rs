@@ -1,4 +1,5 @@
 //! The commands that give records to others and take them back: `policy`, `release`, `recall` and `dossier`.
+//! It mainly uses `connection`, `input`, `records` and `approvals`.
 
 pub(crate) mod dossier;
 pub(crate) mod party_groups;

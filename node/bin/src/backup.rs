@@ -1,4 +1,5 @@
 //! `comity-node backup`: signed and encrypted backups of a node that may be running.
+//! It mainly uses `config`, `lifecycle`, `keys` and `host`.
 
 mod contents;
 mod create;

@@ -1,4 +1,5 @@
 //! The node's configuration: one TOML file, `COMITY__*` overrides, unknown keys refused by name.
+//! It uses `keys` and `monitoring`.
 
 mod access_log;
 mod backup;

@@ -1,4 +1,6 @@
-//! `comity-node doctor`: checks a node and its surroundings, whether it runs or not, and says what fixes each problem. It repairs nothing.
+//! `comity-node doctor`: checks a node and its surroundings, whether it runs or not, and says what fixes each problem.
+//! It repairs nothing.
+//! It mainly uses `lifecycle`, `monitoring`, `host` and `config`.
 
 mod backup;
 mod bootstrap;

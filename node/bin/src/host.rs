@@ -1,4 +1,5 @@
 //! The machine around the node: its user, its units, its package, and the programs that the node runs.
+//! It uses `config`.
 
 pub(crate) mod jobs;
 pub(crate) mod node_user;

@@ -1,4 +1,5 @@
 //! The node's certificate and signing keys, and the keys of people that are pinned or revoked.
+//! It mainly uses `config`, `host`, `console` and `monitoring`.
 
 pub(crate) mod certificate_files;
 pub(crate) mod folder_revocations;

@@ -1,4 +1,5 @@
 //! How a node starts, runs, reloads its files and stops.
+//! It mainly uses `keys`, `config`, `members` and `console`.
 
 pub(crate) mod bootstrap;
 pub(crate) mod disk_space;

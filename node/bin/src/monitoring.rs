@@ -1,4 +1,5 @@
 //! Tells administrators and people how the node is, and what waits: health, log, metrics, warnings and notifications.
+//! It mainly uses `config`, `host`, `lifecycle` and `backup`.
 
 pub(crate) mod disk_usage;
 pub(crate) mod health;

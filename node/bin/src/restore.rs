@@ -1,4 +1,6 @@
-//! `comity-node restore`: puts the store of a backup on an empty machine, as a new node, or into the node that has lost its own.
+//! `comity-node restore`: puts the store of a backup on an empty machine, as a new node, or into the node that has lost
+//! its own.
+//! It mainly uses `backup`, `config`, `lifecycle` and `setup`.
 //!
 //! INVARIANT: nothing is written before the whole backup is verified. A restored store serves nothing until two people have declared the
 //! loss, and gets no `consensus.db` but a new node's or the one that is there.

@@ -1,4 +1,5 @@
 //! Removes what is old from the national store, every hour.
+//! It uses `config` and `backup`.
 
 pub(crate) mod destroying;
 

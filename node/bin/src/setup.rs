@@ -1,4 +1,6 @@
-//! `comity-node setup`: founding, joining and replacing a lost machine all end in the system layout, checked and started.
+//! `comity-node setup`: founding, joining and replacing a lost machine all end in the system layout, checked and
+//! started.
+//! It mainly uses `config`, `monitoring`, `host` and `lifecycle`.
 //!
 //! INVARIANT: `node.toml` is written last, and the unit starts only if it exists. So a run that was interrupted leaves nothing that
 //! starts, and the next one continues.

@@ -1,4 +1,5 @@
 //! Stores Raft's vote and log, and the texts of commands, in one local SQLite file: `consensus.db`.
+//! It uses `transport`, `runtime`, `archive` and `state`.
 //!
 //! One task writes everything that waits in one transaction, and answers after the sync, so that many commands share one sync. The newest
 //! entries are read from memory, the others from the file. The list itself is only in memory and is rebuilt from a stored state and

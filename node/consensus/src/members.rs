@@ -1,4 +1,5 @@
 //! Follows the roster: it changes Raft's voters, and tells a recipient's node who takes part.
+//! It uses `transport`, `snapshots` and `state`.
 
 pub(crate) mod membership;
 pub(crate) mod membership_steps;

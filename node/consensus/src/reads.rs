@@ -1,4 +1,5 @@
 //! Tells a reader how current the list is, and waits until it is.
+//! It uses `state`, `transport`, `runtime` and `validation`.
 
 pub(crate) mod list_age;
 pub(crate) mod read;

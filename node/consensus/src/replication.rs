@@ -1,4 +1,5 @@
 //! Raft's messages between the nodes, and who leads.
+//! It mainly uses `transport`, `validation`, `snapshots` and `runtime`.
 
 pub(crate) mod copy_spacing;
 pub(crate) mod leader;

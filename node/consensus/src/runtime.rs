@@ -1,4 +1,5 @@
-//! The async runtime on which openraft runs.
+//! The async runtime on which openraft runs, with its random numbers and the work that runs on other threads.
+//! It uses no other folder.
 
 pub(crate) mod boxed;
 pub(crate) mod off_thread;

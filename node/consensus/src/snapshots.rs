@@ -1,4 +1,5 @@
 //! How a node that is far behind fetches the state and the texts from others.
+//! It mainly uses `transport`, `state`, `log_store` and `runtime`.
 
 pub(crate) mod pages;
 pub(crate) mod pull;

@@ -1,4 +1,5 @@
 //! The list that follows from the log: applying entries, storing the state, and finding it again at a start.
+//! It mainly uses `log_store`, `runtime`, `snapshots` and `submission`.
 
 pub(crate) mod annulled;
 pub(crate) mod applied;

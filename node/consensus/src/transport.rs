@@ -1,4 +1,5 @@
 //! Connections to the other nodes, direct or relayed, and the form of messages on them.
+//! It uses `runtime`, `snapshots`, `validation` and `reads`.
 
 pub(crate) mod bandwidth;
 pub(crate) mod idle_timeout;

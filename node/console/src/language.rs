@@ -1,4 +1,5 @@
-//! How each language writes names, dates and times.
+//! English and French: the macro for texts, and how each language writes names, dates and times.
+//! It uses `server`.
 
 pub(crate) mod articles;
 pub(crate) mod colleagues;

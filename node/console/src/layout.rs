@@ -1,4 +1,5 @@
 //! What pages are made of: the frame, forms, tables, the banner of the marking, and escaping.
+//! It mainly uses `language`, `server`, `messages` and `pages`.
 
 pub(crate) mod branding;
 pub(crate) mod emblem_file;

@@ -1,4 +1,5 @@
 //! Describes ballots, entries, and what differs between two texts.
+//! It mainly uses `language`, `messages`, `server` and `layout`.
 
 pub(crate) mod ballot_outcome;
 pub(crate) mod consequences;

@@ -1,4 +1,5 @@
 //! The sentences for errors, refusals and warnings.
+//! It uses `language`.
 
 pub(crate) mod field_problem;
 pub(crate) mod node_warning;

@@ -1,4 +1,6 @@
-//! All pages, in one file for each subject. To add a page, add a row to the `PAGES` of its subject. Nothing changes here.
+//! All pages, in one file for each subject. To add a page, add a row to the `PAGES` of its subject. Nothing changes
+//! here.
+//! It mainly uses `language`, `layout`, `server` and `messages`.
 
 pub(crate) mod approvals;
 mod audit;

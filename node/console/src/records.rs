@@ -1,4 +1,5 @@
 //! Describes records and their subjects, for the pages that show them.
+//! It mainly uses `language`, `layout`, `messages` and `server`.
 
 pub(crate) mod case;
 pub(crate) mod inquiry_facts;

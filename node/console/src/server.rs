@@ -1,4 +1,5 @@
 //! Takes a request from the browser to the function of its page: who asks, their session, and what they may open.
+//! It mainly uses `language`, `messages`, `layout` and `tour`.
 
 pub(crate) mod admission;
 pub(crate) mod answer;

@@ -1,4 +1,5 @@
 //! For a demonstration: the page where the tour begins and ends, its button "Next", and the page of its bank.
+//! It uses `language`, `layout`, `messages` and `server`.
 
 pub(crate) mod people;
 pub(crate) mod tour_bar;

@@ -1,4 +1,5 @@
 //! What needs two people: the actions, the cautions that an approver is shown, and the outcomes.
+//! It mainly uses `members`, `records`, `list` and `values`.
 
 pub mod action;
 pub mod action_name;

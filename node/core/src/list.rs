@@ -1,4 +1,6 @@
-//! The agreed list and how the members decide about it: commands, the state that they change, and the publications that follow.
+//! The agreed list and how the members decide about it: commands, the state that they change, and the publications that
+//! follow.
+//! It mainly uses `values`, `members`, `signatures` and `records`.
 //!
 //! Every node calls [`ListState::apply`] with the same commands in the same order. Raft only decides the order. Each command is signed by
 //! its member, and every node checks the signature.

@@ -1,5 +1,6 @@
 //! Who takes part: the ids of members and people, the genesis, the roster, the rule of decision, and groups of
 //! partners.
+//! It mainly uses `values`, `signatures`, `subjects` and `messages`.
 
 pub mod calendar;
 pub mod contact;

@@ -1,5 +1,6 @@
 //! What a member writes and keeps on its own node: the kinds of record, their documents, their markings, and who is
 //! cleared for them.
+//! It mainly uses `values`, `subjects`, `members` and `list`.
 
 pub mod bag;
 pub mod clearance;

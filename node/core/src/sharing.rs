@@ -1,5 +1,6 @@
 //! How a record reaches a partner or a court, and comes back: the hard rules, shares and their terms, the views that
 //! are sent, recalls and dossiers.
+//! It mainly uses `values`, `records`, `members` and `signatures`.
 
 pub mod dossier;
 pub mod holder;

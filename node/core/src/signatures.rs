@@ -1,4 +1,5 @@
 //! The formats that are signed: DSSE envelopes, Merkle trees and checkpoints.
+//! It uses `values`.
 
 pub mod checkpoint;
 pub mod dsse;

@@ -1,4 +1,5 @@
 //! Plain text: how it is normalised, split, shown and written as CSV.
+//! It uses no other folder.
 
 pub mod csv;
 pub(crate) mod phrases;

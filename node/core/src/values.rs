@@ -1,4 +1,5 @@
 //! Small types that every subject uses: canonical JSON, digests, times and dates, codes, and problems with fields.
+//! It uses `members` and `records`.
 
 pub mod canonical;
 pub mod code;

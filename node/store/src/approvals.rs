@@ -1,4 +1,5 @@
 //! Approvals: an action waits until a person other than its author approves it.
+//! It uses `database`, `encryption`, `records` and `notes`.
 //!
 //! An action is carried out at most once at a time. Approving it sets its state to `running`, and only the caller that did so carries it
 //! out. Carrying out an action twice has the same effect as once. So if a crash interrupts one, it becomes `pending` again when the store

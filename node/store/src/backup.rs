@@ -1,4 +1,5 @@
 //! What the backup, its rehearsal and the doctor need of a store that another process may be using.
+//! It uses `database` and `encryption`.
 
 pub(crate) mod contents;
 pub(crate) mod damage;

@@ -1,4 +1,6 @@
-//! Copies of partners' records: for each record, the last version that its originator released to this member, with the proof of that.
+//! Copies of partners' records: for each record, the last version that its originator released to this member, with the
+//! proof of that.
+//! It uses `database`, `encryption` and `records`.
 
 pub(crate) mod apply;
 mod item;

@@ -1,4 +1,5 @@
-//! The database: one connection that writes, and a few that only read.
+//! The database, SQLite or PostgreSQL: one connection that writes, a few that only read, the schema, and the lock.
+//! It uses `restore` and `encryption`.
 
 pub(crate) mod backend;
 pub mod changes;

@@ -1,6 +1,7 @@
 //! Encrypted notes of any service, by kind and matter, each with its author and time. Some are people's decisions, such
 //! as a match or a dismissed gap, and others are what a service must remember, such as the draft for a gap. No note is
 //! ever changed. The last one about a matter counts.
+//! It uses `database`, `encryption` and `records`.
 
 pub mod gap_notes;
 mod kind;

@@ -1,4 +1,5 @@
 //! Imported official lists. Each import is a snapshot, and any two snapshots can be compared.
+//! It uses `database`.
 
 mod changes;
 mod import;

@@ -1,4 +1,5 @@
 //! Recalls by this member and by partners.
+//! It mainly uses `database`, `encryption`, `records` and `restore`.
 //!
 //! A recall is sent to everybody who ever received any version of the record. Both sides keep it for ever: this member, to send it until
 //! everybody has answered; the partners, so that they do not store a destroyed record again.

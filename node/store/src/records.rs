@@ -1,4 +1,5 @@
-//! This member's own records with all their versions, and the parties that two people decided to share them with.
+//! This member's own records with all their versions, their titles and markings, and their erasure.
+//! It mainly uses `database`, `encryption`, `sharing` and `restore`.
 
 mod ended_terms;
 pub(crate) mod erasing;

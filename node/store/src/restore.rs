@@ -1,5 +1,6 @@
 //! What must survive a restore, and what the store does after one. The file `erasures` lies beside the database, and
 //! has all that a backup must not undo.
+//! It mainly uses `database`, `sharing`, `encryption` and `records`.
 
 pub(crate) mod erasure_journal;
 pub(crate) mod history;
