@@ -54,7 +54,7 @@ impl Repeatable {
     }
 
     /// Creates an approval, or returns the one that the same request created.
-    pub(crate) async fn ask_once(
+    pub(crate) async fn request_once(
         self,
         ask: impl Future<Output = Result<ApprovalRequest, AppError>> + Send,
     ) -> Result<ApprovalView, AppError> {
@@ -62,7 +62,7 @@ impl Repeatable {
         self.node.approvals.once(&self.author, self.request_id, ask).await
     }
 
-    /// As [`Self::ask_once`], for a set. There is no approval if everything is left out.
+    /// As [`Self::request_once`], for a set. There is no approval if everything is left out.
     pub(crate) async fn request_batch_once(
         self,
         set: BatchRequest,

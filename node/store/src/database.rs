@@ -61,7 +61,7 @@ const READER_CACHE: &str = "-4096";
 const ROW_BUFFER: usize = 1_024;
 /// After so many pages of 4 KiB, SQLite copies its write-ahead log into the database file.
 const CHECKPOINT_PAGES: &str = "4000";
-/// `deleted.rs` sets the same value again.
+/// `wal_cleanup.rs` sets the same value again.
 pub(crate) const BUSY_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The connections. Cheap to clone.

@@ -136,7 +136,7 @@ impl v1::ballot_service_server::BallotService for Ballots {
         let choice = convert::from_choice("choice", choice)?;
         let reason = Some(reason).filter(|r| !r.is_empty());
         let view = call
-            .ask_once(self.node.ballots.requests.request_vote(&caller.peer.id, &ballot, choice, reason, correct))
+            .request_once(self.node.ballots.requests.request_vote(&caller.peer.id, &ballot, choice, reason, correct))
             .await
             .map_err(status::of)?;
         Ok(asked(view, &scope))
@@ -147,7 +147,7 @@ impl v1::ballot_service_server::BallotService for Ballots {
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let v1::TableMotionRequest { motion_json, statement, .. } = request.into_inner();
         let ask = self.node.ballots.requests.request_motion(&caller.peer.id, &motion_json, statement);
-        let view = call.ask_once(ask).await.map_err(status::of)?;
+        let view = call.request_once(ask).await.map_err(status::of)?;
         Ok(asked(view, &scope))
     }
 
@@ -178,7 +178,7 @@ impl v1::ballot_service_server::BallotService for Ballots {
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let v1::PlaceHoldRequest { ballot, reason, .. } = request.into_inner();
         let view = call
-            .ask_once(self.node.ballots.requests.request_hold(&caller.peer.id, &ballot, reason))
+            .request_once(self.node.ballots.requests.request_hold(&caller.peer.id, &ballot, reason))
             .await
             .map_err(status::of)?;
         Ok(asked(view, &scope))
@@ -190,7 +190,7 @@ impl v1::ballot_service_server::BallotService for Ballots {
         let v1::ExtendHoldRequest { ballot, holder, .. } = request.into_inner();
         let holder: MemberId = convert::parse("holder", &holder)?;
         let view = call
-            .ask_once(self.node.ballots.requests.request_hold_extension(&caller.peer.id, &ballot, holder))
+            .request_once(self.node.ballots.requests.request_hold_extension(&caller.peer.id, &ballot, holder))
             .await
             .map_err(status::of)?;
         Ok(asked(view, &scope))
@@ -200,7 +200,7 @@ impl v1::ballot_service_server::BallotService for Ballots {
         let (caller, scope) = context(&request)?;
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let view = call
-            .ask_once(self.node.ballots.requests.request_hold_lifting(&caller.peer.id, &request.into_inner().ballot))
+            .request_once(self.node.ballots.requests.request_hold_lifting(&caller.peer.id, &request.into_inner().ballot))
             .await
             .map_err(status::of)?;
         Ok(asked(view, &scope))
@@ -211,7 +211,7 @@ impl v1::ballot_service_server::BallotService for Ballots {
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let v1::ObjectRequest { ballot, reason, .. } = request.into_inner();
         let view = call
-            .ask_once(self.node.ballots.requests.request_objection(&caller.peer.id, &ballot, reason))
+            .request_once(self.node.ballots.requests.request_objection(&caller.peer.id, &ballot, reason))
             .await
             .map_err(status::of)?;
         Ok(asked(view, &scope))
@@ -224,7 +224,7 @@ impl v1::ballot_service_server::BallotService for Ballots {
         let (caller, scope) = context(&request)?;
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let view = call
-            .ask_once(self.node.ballots.requests.request_withdrawal(&caller.peer.id, &request.into_inner().ballot))
+            .request_once(self.node.ballots.requests.request_withdrawal(&caller.peer.id, &request.into_inner().ballot))
             .await
             .map_err(status::of)?;
         Ok(asked(view, &scope))

@@ -70,7 +70,7 @@ impl v1::dossier_service_server::DossierService for Dossiers {
         };
         scope.touch(AccessedResource::resource(new.entry.to_string()));
         let asked =
-            call.ask_once(self.node.dossiers.request_dossier(&caller.peer.id, new)).await.map_err(status::of)?;
+            call.request_once(self.node.dossiers.request_dossier(&caller.peer.id, new)).await.map_err(status::of)?;
         scope.touch(AccessedResource::resource(&asked.approval.id));
         scope.touch_all(asked.action.records_with_documents().into_iter().map(|id| AccessedResource::record(id, None)));
         Ok(Response::new(convert::approval(asked, true, &scope)))

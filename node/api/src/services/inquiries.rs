@@ -64,7 +64,7 @@ impl v1::inquiry_service_server::InquiryService for Inquiries {
             let problem = if request.decline { FieldProblem::NotAllowed } else { FieldProblem::Required };
             return Err(status::field("records", problem.explained("an answer has records, and a decline has none")));
         }
-        let asked = call.ask_once(self.node.inquiries.request_reply(&caller.peer.id, inquiry, records)).await;
+        let asked = call.request_once(self.node.inquiries.request_reply(&caller.peer.id, inquiry, records)).await;
         let asked = asked.map_err(status::of)?;
         Ok(pending(asked, &scope))
     }

@@ -237,7 +237,7 @@ impl v1::list_service_server::ListService for Lists {
             || status::field("measure", FieldProblem::Required.explained("is missing: specify the measure to attach"));
         let measure = convert::from_measure("measure", request.measure.ok_or_else(missing)?)?;
         let asked = call
-            .ask_once(self.node.ballots.requests.request_measure_attachment(&caller.peer.id, entry, measure))
+            .request_once(self.node.ballots.requests.request_measure_attachment(&caller.peer.id, entry, measure))
             .await
             .map_err(status::of)?;
         Ok(pending(asked, &scope))
@@ -251,7 +251,7 @@ impl v1::list_service_server::ListService for Lists {
         let measure = convert::parse("measure", &request.measure)?;
         let ended = convert::parse("ended", &request.ended)?;
         let asked = call
-            .ask_once(self.node.ballots.requests.request_measure_end(&caller.peer.id, entry, measure, ended))
+            .request_once(self.node.ballots.requests.request_measure_end(&caller.peer.id, entry, measure, ended))
             .await
             .map_err(status::of)?;
         Ok(pending(asked, &scope))
@@ -267,7 +267,7 @@ impl v1::list_service_server::ListService for Lists {
             let asked = self.node.ballots.requests.request_review(&caller.peer.id, entry).await?;
             self.node.approvals.with_reasons(asked, reasons).await
         };
-        Ok(pending(call.ask_once(ask).await.map_err(status::of)?, &scope))
+        Ok(pending(call.request_once(ask).await.map_err(status::of)?, &scope))
     }
 
     async fn list_review_reasons(

@@ -64,7 +64,7 @@ impl v1::member_service_server::MemberService for Members {
             .map(|(i, signature)| convert::signature(&format!("signatures[{i}]"), signature))
             .collect::<Result<_, _>>()?;
         let asked = call
-            .ask_once(self.node.ballots.submitter.request_key_change(
+            .request_once(self.node.ballots.submitter.request_key_change(
                 &caller.peer.id,
                 payload_type,
                 payload,

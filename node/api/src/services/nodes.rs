@@ -174,7 +174,9 @@ impl v1::node_service_server::NodeService for Nodes {
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         scope.touch(AccessedResource::resource("access-log"));
         let asked = call
-            .ask_once(self.node.rollback_check.request_loss_declaration(&caller.peer.id, request.into_inner().reason))
+            .request_once(
+                self.node.rollback_check.request_loss_declaration(&caller.peer.id, request.into_inner().reason),
+            )
             .await;
         let asked = asked.map_err(status::of)?;
         Ok(pending(asked, &scope))

@@ -92,7 +92,7 @@ impl v1::personal_data_service_server::PersonalDataService for PersonalData {
         let record = record_id("record", &record, &scope)?;
         let overruled = overrule.iter().map(|party| parse("overrule", party)).collect::<Result<_, _>>()?;
         let ask = self.node.recalls.request_erasure(&caller.peer.id, record, reason, overruled);
-        let asked = call.ask_once(ask).await.map_err(status::of)?;
+        let asked = call.request_once(ask).await.map_err(status::of)?;
         Ok(pending(asked, &scope))
     }
 
@@ -102,7 +102,7 @@ impl v1::personal_data_service_server::PersonalDataService for PersonalData {
         let v1::EraseRecordsRequest { records, reason, .. } = request.into_inner();
         let records = chosen("records", &records, &scope)?;
         let ask = self.node.recalls.request_erasures(&caller.peer.id, &records, reason);
-        let asked = call.ask_once(ask).await.map_err(status::of)?;
+        let asked = call.request_once(ask).await.map_err(status::of)?;
         Ok(pending(asked, &scope))
     }
 
@@ -115,7 +115,7 @@ impl v1::personal_data_service_server::PersonalDataService for PersonalData {
         let v1::EraseReviewReasonsRequest { approval, reason, .. } = request.into_inner();
         let review: ApprovalId = parse("approval", &approval)?;
         let ask = self.node.approvals.request_erasure_of_reasons(&caller.peer.id, review.as_str(), reason);
-        Ok(pending(call.ask_once(ask).await.map_err(status::of)?, &scope))
+        Ok(pending(call.request_once(ask).await.map_err(status::of)?, &scope))
     }
 
     async fn export_record(

@@ -139,7 +139,7 @@ impl v1::policy_service_server::PolicyService for Policies {
         let party = party(&request.party, &scope)?;
         let replaces = parse_optional("etag", &request.etag)?;
         let asked = call
-            .ask_once(self.node.policies.request_policy(&caller.peer.id, party, request.text, replaces))
+            .request_once(self.node.policies.request_policy(&caller.peer.id, party, request.text, replaces))
             .await
             .map_err(status::of)?;
         Ok(pending(asked, &scope))
@@ -169,7 +169,7 @@ impl v1::policy_service_server::PolicyService for Policies {
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let request = request.into_inner();
         let named: Vec<PartyOrGroup> = parse_all("parties", &request.parties)?;
-        let asked = call.ask_once(self.node.policies.request_policies(&caller.peer.id, &named, request.text)).await;
+        let asked = call.request_once(self.node.policies.request_policies(&caller.peer.id, &named, request.text)).await;
         Ok(requested(asked.map_err(status::of)?, &scope))
     }
 
@@ -228,7 +228,7 @@ impl v1::policy_service_server::PolicyService for Policies {
         let request = request.into_inner();
         let name = group(&request.name, &scope)?;
         let parties: Vec<MemberId> = parse_all("parties", &request.parties)?;
-        let asked = call.ask_once(self.node.policies.ask_to_extend(&caller.peer.id, name, &parties)).await;
+        let asked = call.request_once(self.node.policies.ask_to_extend(&caller.peer.id, name, &parties)).await;
         Ok(requested(asked.map_err(status::of)?, &scope))
     }
 
@@ -308,7 +308,7 @@ impl v1::policy_service_server::PolicyService for Policies {
         let request = request.into_inner();
         let replaces = parse_optional("etag", &request.etag)?;
         let asked = call
-            .ask_once(self.node.policies.request_table_of_people(&caller.peer.id, &request.document, replaces))
+            .request_once(self.node.policies.request_table_of_people(&caller.peer.id, &request.document, replaces))
             .await
             .map_err(status::of)?;
         Ok(pending(asked, &scope))
@@ -337,7 +337,7 @@ impl v1::policy_service_server::PolicyService for Policies {
         let (request, author) = (request.into_inner(), &caller.peer);
         let replaces = parse_optional("etag", &request.etag)?;
         let ask = async { self.node.pins.ask(&author.id, author.logged.key, &request.document, replaces) };
-        Ok(requested(call.ask_once(ask).await.map_err(status::of)?, &scope))
+        Ok(requested(call.request_once(ask).await.map_err(status::of)?, &scope))
     }
 
     async fn get_pins(&self, request: Request<v1::GetPinsRequest>) -> Result<Response<v1::Pins>, Status> {

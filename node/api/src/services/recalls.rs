@@ -73,7 +73,7 @@ impl v1::recall_service_server::RecallService for Recalls {
         let request = request.into_inner();
         let record = record_id("record", &request.record, &scope)?;
         let asked = call
-            .ask_once(self.node.recalls.request_recall(&caller.peer.id, record, request.reason))
+            .request_once(self.node.recalls.request_recall(&caller.peer.id, record, request.reason))
             .await
             .map_err(status::of)?;
         Ok(pending(asked, &scope))
@@ -172,7 +172,7 @@ impl v1::recall_service_server::RecallService for Recalls {
             ),
         };
         let asked = call
-            .ask_once(self.node.recalls.request_taking_back(&caller.peer.id, party, chosen))
+            .request_once(self.node.recalls.request_taking_back(&caller.peer.id, party, chosen))
             .await
             .map_err(status::of)?;
         Ok(pending(asked, &scope))
@@ -185,7 +185,7 @@ impl v1::recall_service_server::RecallService for Recalls {
         let record = record_id("record", &request.record, &scope)?;
         let because = Some(request.because).filter(|because| !because.is_empty());
         let asked = call
-            .ask_once(self.node.recalls.request_retention(&caller.peer.id, record, because))
+            .request_once(self.node.recalls.request_retention(&caller.peer.id, record, because))
             .await
             .map_err(status::of)?;
         Ok(pending(asked, &scope))
@@ -200,7 +200,7 @@ impl v1::recall_service_server::RecallService for Recalls {
         let request = request.into_inner();
         let recall = record_id("recall", &request.recall, &scope)?;
         let asked = call
-            .ask_once(self.node.recalls.request_cannot_comply_answer(&caller.peer.id, recall, request.because))
+            .request_once(self.node.recalls.request_cannot_comply_answer(&caller.peer.id, recall, request.because))
             .await
             .map_err(status::of)?;
         Ok(pending(asked, &scope))
@@ -250,7 +250,7 @@ impl v1::recall_service_server::RecallService for Recalls {
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let reason = request.into_inner().reason;
         let asked = call
-            .ask_once(self.node.recalls.request_recall_of_lost(&caller.peer.id, None, reason))
+            .request_once(self.node.recalls.request_recall_of_lost(&caller.peer.id, None, reason))
             .await
             .map_err(status::of)?;
         Ok(pending(asked, &scope))

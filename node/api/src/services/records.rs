@@ -343,7 +343,7 @@ impl v1::record_service_server::RecordService for Records {
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let (records, parties, until) = sharing(request.into_inner(), &scope)?;
         let asked = call
-            .ask_once(self.node.records.sharing.request_share(&caller.peer.id, records, parties, until))
+            .request_once(self.node.records.sharing.request_share(&caller.peer.id, records, parties, until))
             .await
             .map_err(status::of)?;
         Ok(pending(asked, &scope))
@@ -357,7 +357,7 @@ impl v1::record_service_server::RecordService for Records {
         let stance: Stance = parse("stance", &request.stance)?;
         let text = Some(request.text).filter(|text| !text.is_empty());
         let asked = call
-            .ask_once(self.node.records.sharing.request_opinion(&caller.peer.id, about, stance, text))
+            .request_once(self.node.records.sharing.request_opinion(&caller.peer.id, about, stance, text))
             .await
             .map_err(status::of)?;
         scope.touch(AccessedResource::resource(&asked.approval.id));
@@ -381,7 +381,7 @@ impl v1::record_service_server::RecordService for Records {
             }
             self.node.ballots.requests.request_tabling(&caller.peer.id, id, expected, amends).await
         };
-        let asked = call.ask_once(ask).await.map_err(status::of)?;
+        let asked = call.request_once(ask).await.map_err(status::of)?;
         Ok(pending(asked, &scope))
     }
 

@@ -31,8 +31,9 @@ impl v1::release_service_server::ReleaseService for Releases {
         let purpose =
             Purpose::from_text(&request.purpose).with_use(parse_optional("intended_use", &request.intended_use)?);
         let until = convert::from_time("until", request.until)?;
-        let asked =
-            call.ask_once(self.node.onward.request_onward_release(&caller.peer.id, record, to, purpose, until)).await;
+        let asked = call
+            .request_once(self.node.onward.request_onward_release(&caller.peer.id, record, to, purpose, until))
+            .await;
         let asked = asked.map_err(status::of)?;
         scope.touch(AccessedResource::resource(&asked.approval.id));
         scope.touch(AccessedResource::resource(&asked.approval.resource));
@@ -54,7 +55,8 @@ impl v1::release_service_server::ReleaseService for Releases {
             until: convert::from_time("until", request.until)?,
             decision: if request.grant { GrantDecision::Granted } else { GrantDecision::Refused },
         };
-        let asked = call.ask_once(self.node.onward.request_grant(&caller.peer.id, new)).await.map_err(status::of)?;
+        let asked =
+            call.request_once(self.node.onward.request_grant(&caller.peer.id, new)).await.map_err(status::of)?;
         // The answer has the conditions and the earlier terms of the record, which a request's id does not name.
         if !asked.warnings.cautions.is_empty() {
             scope.touch_all(

@@ -81,7 +81,7 @@ async fn a_task_passes_from_author_to_approver_and_returns_after_a_refusal() {
 }
 
 #[tokio::test]
-async fn a_drafted_amendment_is_no_task_once_its_entry_has_left_the_list() {
+async fn a_drafted_amendment_is_no_trequest_once_its_entry_has_left_the_list() {
     let node = TestNode::with_rules(4).await;
     for ground in ["mistaken_identity", "death"] {
         let entry = table(&node, node.draft().await.id, None).await;

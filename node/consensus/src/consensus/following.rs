@@ -13,7 +13,7 @@ use crate::runtime::boxed::boxed;
 const CONFIRMED_FOR: Duration = Duration::from_secs(5);
 /// How long a node that works needs at most to apply what it has just heard of.
 const APPLIED_WITHIN: Duration = Duration::from_millis(500);
-/// How long a leader is asked, after the start, what is committed. `ahead.rs` takes over if there is none.
+/// How long a leader is asked, after the start, what is committed. `members/roster_catch_up.rs` takes over if there is none.
 const START_BARRIER_TIMEOUT: Duration = Duration::from_secs(10);
 /// The pause between two looks at what changes without a signal.
 const POLL: Duration = Duration::from_millis(100);

@@ -263,7 +263,7 @@ struct Turn<'a>(#[allow(dead_code, reason = "held until it is dropped")] Option<
 
 impl Inner {
     /// Waits until a message may be processed. Messages with entries are processed one after the other, in the order of the log. A leader
-    /// may send the next message before the last one is answered (`underway.rs`), and the next one may arrive first. Returns `None` if the
+    /// may send the next message before the last one is answered (`pipeline.rs`), and the next one may arrive first. Returns `None` if the
     /// one before it does not arrive. Heartbeats do not wait.
     ///
     /// INVARIANT: openraft gets entries in order, and only after it has answered the last ones. Otherwise it would stop.

@@ -64,20 +64,20 @@ mod tests {
 
     /// The files of `comity-core` that define documents, measures and motions.
     const WITH_FIELDS: [&str; 14] = [
-        "contact.rs",
-        "delisting.rs",
-        "document/evidence.rs",
-        "document/evidence_sources.rs",
-        "document/incident.rs",
-        "document/onward.rs",
-        "document/opinion.rs",
-        "document/recall.rs",
+        "members/contact.rs",
+        "records/delisting.rs",
+        "records/document/evidence.rs",
+        "records/document/evidence_sources.rs",
+        "records/document/incident.rs",
+        "records/document/onward.rs",
+        "records/document/opinion.rs",
+        "records/document/recall.rs",
         "list/command/measure.rs",
         "list/command/motion.rs",
-        "marking.rs",
-        "proposal.rs",
-        "subject.rs",
-        "subject/source_record.rs",
+        "records/marking.rs",
+        "records/proposal.rs",
+        "subjects/subject.rs",
+        "subjects/subject/source_record.rs",
     ];
 
     #[test]

@@ -62,7 +62,7 @@ fn only_one_file_puts_a_document_into_the_details_of_an_approval() {
             makers.push(file);
         }
     }
-    assert_eq!(makers, ["records::shown"]);
+    assert_eq!(makers, ["records::reading::shown"]);
 }
 
 #[test]

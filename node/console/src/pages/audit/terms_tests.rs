@@ -21,7 +21,7 @@ const SOURCES: [&str; 3] = ["node/app/src", "node/api/src", "node/core/src/appro
 
 /// Expressions that put a name into an access record, each with the group of its words.
 const WRITTEN_BY: [(&str, &str); 8] = [
-    ("Touched::resource(", "resource"),
+    ("AccessedResource::resource(", "resource"),
     ("About::new(", "resource"),
     (").by(", "view"),
     ("view: Some(", "view"),

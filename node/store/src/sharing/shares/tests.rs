@@ -70,10 +70,10 @@ fn only_one_function_writes_the_table() {
     assert_eq!(
         found,
         [
-            "shares.rs: rows.set",
-            "shares/codec.rs: INTO share",
-            "shares/migration.rs: rows.set",
-            "shares/table.rs: DELETE FROM share"
+            "sharing/shares.rs: rows.set",
+            "sharing/shares/codec.rs: INTO share",
+            "sharing/shares/migration.rs: rows.set",
+            "sharing/shares/table.rs: DELETE FROM share"
         ]
     );
 }
