@@ -51,8 +51,8 @@ impl Card {
     }
 
     pub(crate) fn with_fields(mut self, fields: Vec<Field>, checked: Vec<Field>) -> Self {
-        self.tables.fields = shown(fields);
-        self.tables.checked = shown(checked);
+        self.tables.fields = display_fields(fields);
+        self.tables.checked = display_fields(checked);
         self
     }
 
@@ -68,7 +68,7 @@ impl Card {
     }
 
     pub(crate) fn warn(&mut self, caveats: impl IntoIterator<Item = Caveat>) {
-        self.warnings.extend(caveats.into_iter().map(|caveat| one_line(&caveat.in_words(advised))));
+        self.warnings.extend(caveats.into_iter().map(|caveat| one_line(&caveat.in_words(advice_text))));
     }
 }
 
@@ -76,14 +76,14 @@ impl From<Refusal> for Card {
     fn from(refusal: Refusal) -> Self {
         match refusal {
             Refusal::Unproven { message, advice } => {
-                Self::new(Tone::Bad, &message, &format!("Do not rely on it. Please {}.", advised(&advice)))
+                Self::new(Tone::Bad, &message, &format!("Do not rely on it. Please {}.", advice_text(&advice)))
             }
             Refusal::Unreadable(message) => Self::not_checked(message),
         }
     }
 }
 
-fn shown(fields: Vec<Field>) -> Vec<Field> {
+fn display_fields(fields: Vec<Field>) -> Vec<Field> {
     fields.into_iter().filter(|(_, lines)| !lines.is_empty()).map(|(label, lines)| (label, as_lines(&lines))).collect()
 }
 
@@ -91,7 +91,7 @@ fn as_lines(texts: &[String]) -> Vec<String> {
     texts.iter().map(|text| one_line(text)).collect()
 }
 
-pub(crate) fn advised(advice: &Advice) -> String {
+pub(crate) fn advice_text(advice: &Advice) -> String {
     match advice {
         Advice::Plain(words) => (*words).to_owned(),
         Advice::AskForStartingPoint => "ask a member for a starting point, and add it".to_owned(),

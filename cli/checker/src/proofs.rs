@@ -17,7 +17,7 @@ use comity_verdict::{
     Caveat, ListDoubt, ListStanding, MaxAge, ProvenDossier, ReceivedDossier, Refusal, TodaysList, Tone, in_utc,
 };
 
-use crate::card::{Card, Progress, SavedReport, advised};
+use crate::card::{Card, Progress, SavedReport, advice_text};
 use crate::memory_file;
 use crate::role::{FILE_MAX_BYTES, too_large};
 
@@ -73,7 +73,7 @@ impl Trust {
     pub(crate) fn list(&mut self, path: &Path, now: Timestamp) -> Result<(ProvenList, Card), Card> {
         let is_folder = fs::is_dir(path);
         let file = &if is_folder { path.join(PROOF) } else { path.to_owned() };
-        let bytes = unpacked(file).map_err(Refusal::unreadable(file))?;
+        let bytes = decompress(file).map_err(Refusal::unreadable(file))?;
         let proven = ProvenList::after(&bytes, &self.genesis, &self.known, None)
             .map_err(|unproven| list::refusal(file, &self.genesis, &unproven))?;
         let verified = proven.list();
@@ -87,7 +87,7 @@ impl Trust {
         let heading = if is_folder { format!("{ONLY_PROOF} {heading}") } else { heading };
         let accepted =
             list::ensure_reaches_start(file, verified, &self.known).and_then(|()| list::ensure_todays(file, verified));
-        let advice = standing.doubts.first().map(|doubt| format!(" Please {}.", advised(&doubt.advice())));
+        let advice = standing.doubts.first().map(|doubt| format!(" Please {}.", advice_text(&doubt.advice())));
         let card = match accepted {
             Ok(()) => Card::new(tone, &heading, &(list_in_words(verified, now) + &advice.unwrap_or_default())),
             Err(older) => older.into(),
@@ -104,7 +104,7 @@ impl Trust {
         let mut files = vec![("files", vec![ONLY_PROOF.to_owned()])];
         files.extend((!self.has_memory()).then(|| ("memory", vec![NO_MEMORY.to_owned()])));
         let checked = CheckedList { list: verified, genesis: &self.genesis, standing: &standing, files, now };
-        card.tables.report = Some(SavedReport { subject: "list", html: checked.report(advised)? });
+        card.tables.report = Some(SavedReport { subject: "list", html: checked.report(advice_text)? });
         self.known.memory.remember(verified);
         self.doubts = standing.doubts;
         Ok((proven, card))
@@ -148,7 +148,7 @@ impl Trust {
         let mut card = Card::new(dossier.verdict, &dossier.heading(in_utc), &text)
             .with_fields(dossier.fields(in_utc), dossier.checked(in_utc))
             .with_changes(dossier.change_rows(in_utc));
-        card.tables.report = Some(SavedReport { subject: "dossier", html: dossier.report(advised)? });
+        card.tables.report = Some(SavedReport { subject: "dossier", html: dossier.report(advice_text)? });
         card.warn(dossier.caveats);
         Ok(card)
     }
@@ -176,7 +176,7 @@ fn text(file: &Path) -> Result<Vec<u8>, Refusal> {
     fs::read_text(file, FILE_MAX_BYTES).map_err(Refusal::unreadable(file))
 }
 
-fn unpacked(file: &Path) -> io::Result<Vec<u8>> {
+fn decompress(file: &Path) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
     if gzip::text_of(File::open(file)?)?.take(FILE_MAX_BYTES + 1).read_to_end(&mut bytes)? as u64 > FILE_MAX_BYTES {
         return Err(io::Error::other(too_large(FILE_MAX_BYTES)));
