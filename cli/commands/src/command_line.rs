@@ -60,7 +60,7 @@ impl CommandLine {
     /// # Errors
     /// A usage error, or a request for help.
     pub(crate) fn of(args: impl IntoIterator<Item = OsString>, short: &ShortIds) -> Result<Self, clap::Error> {
-        let mut command = help::grouped(typed::command(Self::command(), short));
+        let mut command = help::group_subcommands(typed::command(Self::command(), short));
         let mut matches = command.try_get_matches_from_mut(args)?;
         Self::from_arg_matches_mut(&mut matches).map_err(|error| error.format(&mut command))
     }

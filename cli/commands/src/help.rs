@@ -20,7 +20,7 @@ const GROUPS: [(&str, &[&str]); 9] = [
 ];
 
 /// clap has headings for options, but not for commands.
-pub(crate) fn grouped(command: Command) -> Command {
+pub(crate) fn group_subcommands(command: Command) -> Command {
     let heading = command.get_styles().get_header();
     let literal = command.get_styles().get_literal();
     let width = command.get_subcommands().map(|noun| noun.get_name().len()).max().unwrap_or_default();

@@ -29,7 +29,7 @@ pub use comity_offline::failure::Failure;
 pub use comity_offline::output::{CapturedOutput, Format, Output, in_shell};
 
 pub use crate::node::demonstration::{DemoOptions, Demonstration, RunningDemo};
-pub use crate::node::node_process::{NODE_PROCESS, stopped};
+pub use crate::node::node_process::{NODE_PROCESS, wait_for_stop_signal};
 
 /// Every command with its arguments and options, as clap describes them.
 pub fn command_line() -> clap::Command {

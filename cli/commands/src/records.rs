@@ -137,7 +137,7 @@ pub(crate) fn show_command(id: RecordId) -> String {
     }
 }
 
-pub(crate) fn asked(id: RecordId) -> CallContext {
+pub(crate) fn call_context(id: RecordId) -> CallContext {
     CallContext::about(format!("{} {id}", id.kind()), show_command(id))
 }
 
@@ -273,16 +273,16 @@ async fn share(session: &mut Session<'_>, kind: RecordKind, options: ShareOption
     let parties = party_groups::expand(session, &options.with).await?;
     let request = ShareRequest { records, parties, until: options.until.map(Until::instant) };
     let asked = match options.ids.as_slice() {
-        [id] => asked(*id),
+        [id] => call_context(*id),
         ids => CallContext::about(counted(ids.len(), "record"), format!("comity {} list", noun(kind))),
     };
     session.output.working("checking what each partner would see");
     let reached = request.preview(&node).await.map_err(|error| asked.refused(error))?;
     warn_of_hidden_records(session, &reached);
     let approval = request.send(&node).await.map_err(|e| asked.refused(e))?;
-    options.until.iter().for_each(|until| session.output.note(&until.said()));
+    options.until.iter().for_each(|until| session.output.note(&until.in_local_and_utc()));
     // Sharing makes no command for the list, so there is nothing to sign.
-    approve::deferred(session, &node, approval, |_| false).await
+    approve::report_pending(session, &node, approval, |_| false).await
 }
 
 /// Warns if a party would see nothing of a record that waits for approval.
@@ -309,15 +309,17 @@ async fn withdraw(session: &mut Session<'_>, kind: RecordKind, id: RecordId, yes
         session.confirm(&format!("the lost version of {id} may be gone for good"), &id.to_string(), yes)?;
     }
     let readers = record.readers();
-    let when = match Record::withdraw(&node, id, record.etag).await.map_err(|e| asked(id).refused(e))? {
+    let when = match Record::withdraw(&node, id, record.etag).await.map_err(|e| call_context(id).refused(e))? {
         RecordChange::Pending(approval) => {
-            approve::deferred(session, &node, (*approval).clone(), |command| approval.withdraws(&node, command, id))
-                .await?;
+            approve::report_pending(session, &node, (*approval).clone(), |command| {
+                approval.withdraws(&node, command, id)
+            })
+            .await?;
             " once this is approved"
         }
         RecordChange::Done(view) => {
             session.output.show(&view, |_| format!("{}  {}", view.id, view.state))?;
-            let withdrawn = Record::get_with_grants(&node, id).await.map_err(|e| asked(id).refused(e))?;
+            let withdrawn = Record::get_with_grants(&node, id).await.map_err(|e| call_context(id).refused(e))?;
             approve::warnings::caution(session, &withdrawn.grants);
             if withdrawn.held_by_may_be_incomplete {
                 session.output.note(&format!("warning: {}", holders::UNKNOWN_HOLDERS));

@@ -20,7 +20,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use coalition::Guide;
-use comity_cli::{DemoOptions, Failure, NODE_PROCESS, Output, RunningDemo, stopped};
+use comity_cli::{DemoOptions, Failure, NODE_PROCESS, Output, RunningDemo, wait_for_stop_signal};
 use comity_console::Tour;
 use comity_core::Role;
 use comity_core::list::ListState;
@@ -41,7 +41,7 @@ pub fn demonstrate(options: DemoOptions, output: &mut Output) -> RunningDemo<'_>
 }
 
 async fn demo(options: DemoOptions, output: &mut Output) -> Result<(), Failure> {
-    let mut stop = std::pin::pin!(stopped());
+    let mut stop = std::pin::pin!(wait_for_stop_signal());
     let temporary;
     let folder = match &options.keep {
         Some(folder) => empty_folder(folder)?,

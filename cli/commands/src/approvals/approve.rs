@@ -210,7 +210,7 @@ async fn withdraw(session: &mut Session<'_>, id: String) -> Result<(), Failure> 
 
 /// Reports that an action waits for approval, and shows the approver's command. If the member requires personal
 /// signatures, signs the command after checking that it is the requested one.
-pub(crate) async fn deferred(
+pub(crate) async fn report_pending(
     session: &mut Session<'_>,
     node: &Node,
     approval: Approval,

@@ -57,7 +57,11 @@ async fn look_for_ends(
 
 /// The number of accesses and the times of the first and the last, as three cells of a table.
 pub(super) fn cells(seen: &Occurrences) -> [String; 3] {
-    [seen.times.to_string(), time_argument::stated(seen.first.to_jiff()), time_argument::stated(seen.last.to_jiff())]
+    [
+        seen.times.to_string(),
+        time_argument::format_local(seen.first.to_jiff()),
+        time_argument::format_local(seen.last.to_jiff()),
+    ]
 }
 
 #[cfg(test)]

@@ -99,8 +99,8 @@ fn page(found: &Anomalies, style: &Style) -> String {
     for finding in &found.findings {
         page.line("");
         page.line(&format!("{}  {}", finding.rule, finding.in_words()));
-        page.line(&format!("  from    {}", time_argument::stated(finding.from.to_jiff())));
-        page.line(&format!("  to      {}", time_argument::stated(finding.to.to_jiff())));
+        page.line(&format!("  from    {}", time_argument::format_local(finding.from.to_jiff())));
+        page.line(&format!("  to      {}", time_argument::format_local(finding.to.to_jiff())));
         page.line(&format!("  leaves  {}", leaves(finding)));
     }
     if !found.new_keys.is_empty() {
@@ -109,7 +109,13 @@ fn page(found: &Anomalies, style: &Style) -> String {
             if hidden > 0 { format!(": the last {KEYS_SHOWN} of {count}; -o json has all") } else { String::new() };
         let row = |it: &NewKey| {
             let key = format!("{:.16}", it.key.to_string());
-            [it.who.to_string(), it.port.to_string(), key, time_argument::stated(it.at.to_jiff()), it.leaf.to_string()]
+            [
+                it.who.to_string(),
+                it.port.to_string(),
+                key,
+                time_argument::format_local(it.at.to_jiff()),
+                it.leaf.to_string(),
+            ]
         };
         let rows = found.new_keys.iter().skip(hidden).map(row).collect();
         page.table(&format!("New keys, which are no findings{more}"), ["WHO", "PORT", "KEY", "FIRST", "LEAF"], rows);

@@ -163,7 +163,7 @@ fn cells(access: &LoggedAccess) -> Vec<String> {
     if access.touched.len() > TOUCHED_SHOWN {
         touched.push(format!("and {} more", access.touched.len() - TOUCHED_SHOWN));
     }
-    let time = access.time.map(time_argument::stated).unwrap_or_default();
+    let time = access.time.map(time_argument::format_local).unwrap_or_default();
     let cells = [&access.leaf.to_string(), &time, &who, &action, &access.outcome, reason, &touched.join(", ")];
     cells.map(one_line).to_vec()
 }

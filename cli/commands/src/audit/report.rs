@@ -134,7 +134,7 @@ pub(super) async fn sign_off(session: &mut Session<'_>, file: &Path, findings: &
 }
 
 fn time(at: Timestamp) -> String {
-    time_argument::stated(at.to_jiff())
+    time_argument::format_local(at.to_jiff())
 }
 
 fn period(since: Option<Timestamp>, until: Timestamp) -> String {

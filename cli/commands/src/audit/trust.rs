@@ -68,7 +68,7 @@ impl TrustOptions {
         let genesis = Arc::new(read_genesis(&path)?);
         let roster = match &self.list {
             None => LogRoster::of_genesis(&genesis),
-            Some(list) => verified(session, list, &genesis, &path)?.logs,
+            Some(list) => verify_list(session, list, &genesis, &path)?.logs,
         };
         Ok(Trust { federation: genesis.federation(), roster })
     }
@@ -96,11 +96,14 @@ impl TrustOptions {
         let given = match &self.list {
             Some(list) => {
                 let genesis_file = session.context()?.1.genesis;
-                Some(Trust::of_list(verified(session, list, &Arc::new(node.genesis().clone()), &genesis_file)?, node))
+                Some(Trust::of_list(
+                    verify_list(session, list, &Arc::new(node.genesis().clone()), &genesis_file)?,
+                    node,
+                ))
             }
             None => None,
         };
-        let heads = explained(node, heads.verify(node, given, &named, self.accept_uncosigned).await)?;
+        let heads = explain_failure(node, heads.verify(node, given, &named, self.accept_uncosigned).await)?;
         let older = against.iter().zip(named).map(|(path, note)| named_older(path, note, &heads.trust));
         let mut older = older.collect::<Result<Vec<_>, Failure>>()?;
         older.extend(last_verified.map(|note| remembered.older(note)));
@@ -117,7 +120,7 @@ pub(crate) fn named_older(path: &Path, note: SignedCheckpoint, trust: &Trust) ->
 }
 
 /// Turns the error into a failure with a next command.
-fn explained(node: &Node, result: Result<VerifiedHeads, UnverifiedHeads>) -> Result<VerifiedHeads, Failure> {
+fn explain_failure(node: &Node, result: Result<VerifiedHeads, UnverifiedHeads>) -> Result<VerifiedHeads, Failure> {
     match result {
         Ok(heads) => Ok(heads),
         Err(UnverifiedHeads::NoList(NoList::Call(error))) => {
@@ -178,7 +181,7 @@ pub(crate) fn not_continued(what: &str, problem: &NotContinued) -> Failure {
     }
 }
 
-fn verified(
+fn verify_list(
     session: &mut Session<'_>,
     list: &Path,
     genesis: &Arc<Genesis>,

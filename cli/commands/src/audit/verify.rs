@@ -55,7 +55,7 @@ pub(crate) async fn run(
                     Tampering::Edited { .. } => faults_of(session, index).await.unwrap_or_default().into_iter().next(),
                     _ => None,
                 };
-                return Err(tampered(&tampering, named, !against.is_empty()));
+                return Err(tampering_failure(&tampering, named, !against.is_empty()));
             }
             Err(UnprovenLog::Leaf(error)) => {
                 let message = format!("access log: NOT PROVEN: {error}");
@@ -166,7 +166,7 @@ pub(crate) fn progress(session: &Session<'_>, leaves: u64) -> ProgressBar {
     bar.with_style(style.unwrap_or_else(|_| ProgressStyle::default_bar()))
 }
 
-fn tampered(tampering: &Tampering, named: Option<String>, has_older: bool) -> Failure {
+fn tampering_failure(tampering: &Tampering, named: Option<String>, has_older: bool) -> Failure {
     let next = match tampering {
         Tampering::Edited { .. } if !has_older => {
             "comity audit verify --against an older checkpoint, which narrows down where; then tell the other members"

@@ -131,7 +131,7 @@ where
                 Ok(None) => return Ok(StreamEnd::Disconnected(Box::new(Failure::error("the node closed the stream")))),
                 Err(error) => return retry_or_refuse(&asked, error),
             };
-            connection.heard();
+            connection.note_message();
             // More may have been archived while the connection was down.
             if batch.unsearched.archived > self.archived.max(self.order.next().unwrap_or_default()) {
                 self.archived = batch.unsearched.archived;

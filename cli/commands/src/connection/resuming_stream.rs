@@ -49,7 +49,7 @@ pub(crate) struct ConnectionState {
 
 impl ConnectionState {
     /// Notes that a message arrived.
-    pub(crate) fn heard(&mut self) {
+    pub(crate) fn note_message(&mut self) {
         self.was_connected = true;
         self.last_heard = Instant::now();
     }

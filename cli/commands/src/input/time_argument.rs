@@ -31,7 +31,7 @@ impl std::str::FromStr for TimeArgument {
 
 impl TimeArgument {
     /// Formats it in the local zone and in UTC, so that the user sees how it was understood.
-    pub(crate) fn said(self) -> String {
+    pub(crate) fn in_local_and_utc(self) -> String {
         in_both(self.0, TimeZone::system().to_offset(self.0))
     }
 }
@@ -114,7 +114,7 @@ impl Until {
     }
 
     /// Formats it with its own offset and in UTC.
-    pub(crate) fn said(self) -> String {
+    pub(crate) fn in_local_and_utc(self) -> String {
         format!("until {}", in_both(self.at, self.offset))
     }
 }
@@ -264,7 +264,7 @@ pub(crate) fn by_list(at: Option<Timestamp>) -> String {
 }
 
 /// Formats an instant in the local zone with its offset from UTC, so that readers need not know the zone's name.
-pub(crate) fn stated(at: Timestamp) -> String {
+pub(crate) fn format_local(at: Timestamp) -> String {
     at.to_zoned_datetime(TimeZone::system()).strftime("%Y-%m-%d %H:%M:%S%:z").to_string()
 }
 
@@ -403,7 +403,7 @@ mod tests {
             ("2026-12-20T04:29:35Z", "until 2026-12-20T04:29:35Z"),
             ("2026-12-20T04:29:35.7Z", "until 2026-12-20T04:29:35Z"),
         ] {
-            assert_eq!(text.parse::<Until>().unwrap().said(), expected);
+            assert_eq!(text.parse::<Until>().unwrap().in_local_and_utc(), expected);
         }
     }
 }

@@ -265,15 +265,15 @@ async fn ask(session: &mut Session<'_>, digits: &str, action: BallotAction, yes:
     if let Some(ends) = ends {
         session.confirm(&format!("{ends}, which cannot be undone"), &digits, yes)?;
     }
-    let approval = action.ask(&node, ballot.id).await.map_err(|error| asked(&ballot).refused(error))?;
-    approve::deferred(session, &node, approval, |command| action.matches(command, ballot.id)).await
+    let approval = action.ask(&node, ballot.id).await.map_err(|error| call_context(&ballot).refused(error))?;
+    approve::report_pending(session, &node, approval, |command| action.matches(command, ballot.id)).await
 }
 
 fn short_id(ballot: &Ballot) -> String {
     wire::digits(&ballot.id.to_string())
 }
 
-fn asked(ballot: &Ballot) -> CallContext {
+fn call_context(ballot: &Ballot) -> CallContext {
     let digits = short_id(ballot);
     CallContext::about(format!("ballot {digits}"), format!("comity ballot show {digits}"))
 }
@@ -315,7 +315,7 @@ async fn acknowledge(session: &mut Session<'_>, digits: &str) -> Result<(), Fail
         ));
         answer = Ballot::acknowledge_signed(&node, ballot.id, signing::command_id().explained()?, &key).await;
     }
-    show(session, &node, &answer.map_err(|error| asked(&ballot).refused(error))?).await
+    show(session, &node, &answer.map_err(|error| call_context(&ballot).refused(error))?).await
 }
 
 /// The status of a ballot.

@@ -117,7 +117,7 @@ pub(crate) async fn run(command: DelistingCommand, session: &mut Session<'_>) ->
             .show(&RegisteredRequest { id }, |_| format!("{id}  done: no other member has to be notified"));
     };
     warn_if_hidden_from(session, &node, id, to).await;
-    approve::deferred(session, &node, approval, |_| false).await
+    approve::report_pending(session, &node, approval, |_| false).await
 }
 
 /// Refuses a year or a month.

@@ -140,7 +140,7 @@ fn compare(older: &PublicList, newer: &PublicList, a: &str, b: &str) -> DiffView
 }
 
 /// A merger has a line of its own, and is no amendment.
-fn voted(entry: &PublicEntry) -> Option<&PublicPart> {
+fn adopted_text(entry: &PublicEntry) -> Option<&PublicPart> {
     entry.whole_text().map(ConsolidatedText::voted)
 }
 
@@ -151,9 +151,11 @@ fn entry(view: &mut DiffView, before: Option<&PublicEntry>, after: &PublicEntry,
             let subject = comity_offline::list::verify::name_of(after).to_owned();
             view.added.push(AddedEntry { entry: id.clone(), subject, proposer: after.proposer.to_string() });
         }
-        Some(before) if voted(before).is_none() && voted(after).is_some() => view.not_annulled.push(id.clone()),
-        Some(before) if voted(before) != voted(after) && voted(after).is_some() => {
-            let json = |entry: &PublicEntry| serde_json::to_value(voted(entry)).unwrap_or_default();
+        Some(before) if adopted_text(before).is_none() && adopted_text(after).is_some() => {
+            view.not_annulled.push(id.clone())
+        }
+        Some(before) if adopted_text(before) != adopted_text(after) && adopted_text(after).is_some() => {
+            let json = |entry: &PublicEntry| serde_json::to_value(adopted_text(entry)).unwrap_or_default();
             let changed = changed_fields(&json(before), &json(after));
             view.amended.push(AmendedEntry { entry: id.clone(), changed });
         }

@@ -111,7 +111,7 @@ pub(crate) async fn run(command: MeasureCommand, session: &mut Session<'_>) -> R
     match command {
         MeasureCommand::Attach { entry, file, id, programme, legal_act, reference, imposes, from, until } => {
             let imposes = imposes.into_iter().map(typed::measure_kind).collect();
-            let measure = checked(Measure { id, programme, legal_act, reference, imposes, from, until })?;
+            let measure = validate_measure(Measure { id, programme, legal_act, reference, imposes, from, until })?;
             match (entry.as_slice(), file) {
                 ([entry], None) => attach(session, entry, measure).await,
                 (entries, file) => many::attach(session, entries, file.as_deref(), &measure).await,
@@ -129,11 +129,11 @@ pub(crate) async fn run(command: MeasureCommand, session: &mut Session<'_>) -> R
     }
 }
 
-fn asked(entry: &EntryId) -> CallContext {
+fn call_context(entry: &EntryId) -> CallContext {
     CallContext::about(format!("entry {entry}"), format!("comity list show {entry}"))
 }
 
-fn checked(measure: Measure) -> Result<Measure, Failure> {
+fn validate_measure(measure: Measure) -> Result<Measure, Failure> {
     let mut violations = comity_core::Violations::default();
     measure.check_new("measure", &mut violations);
     if let Err(violations) = violations.into_result() {
@@ -147,16 +147,17 @@ fn checked(measure: Measure) -> Result<Measure, Failure> {
 async fn attach(session: &mut Session<'_>, entry: &EntryId, measure: Measure) -> Result<(), Failure> {
     let node = session.node().await?;
     let approval =
-        answer::measure::attach(&node, entry, &measure).await.map_err(|error| asked(entry).refused(error))?;
+        answer::measure::attach(&node, entry, &measure).await.map_err(|error| call_context(entry).refused(error))?;
     let is_asked = |c: &Command| matches!(c, Command::AttachMeasure(attach) if attach.entry == *entry && attach.measure == measure);
-    approve::deferred(session, &node, approval, is_asked).await
+    approve::report_pending(session, &node, approval, is_asked).await
 }
 
 async fn end(session: &mut Session<'_>, entry: &EntryId, id: &MeasureId, ended: PartialDate) -> Result<(), Failure> {
     let node = session.node().await?;
-    let approval = answer::measure::end(&node, entry, id, ended).await.map_err(|error| asked(entry).refused(error))?;
+    let approval =
+        answer::measure::end(&node, entry, id, ended).await.map_err(|error| call_context(entry).refused(error))?;
     let is_asked = |c: &Command| matches!(c, Command::EndMeasure(end) if end.entry == *entry && end.measure == *id && end.ended == ended);
-    approve::deferred(session, &node, approval, is_asked).await
+    approve::report_pending(session, &node, approval, is_asked).await
 }
 
 async fn list(session: &mut Session<'_>, id: &EntryId, all: bool) -> Result<(), Failure> {

@@ -19,5 +19,5 @@ pub(crate) async fn table(
     let asked = CallContext::about(motion.to_string(), look);
     let approval = Ballot::table_motion(&node, motion, &statement).await.map_err(|error| asked.refused(error))?;
     let text = Statement { statement };
-    approve::deferred(session, &node, approval.clone(), |command| approval.tables(command, motion, &text)).await
+    approve::report_pending(session, &node, approval.clone(), |command| approval.tables(command, motion, &text)).await
 }

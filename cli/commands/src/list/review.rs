@@ -53,12 +53,12 @@ pub(super) async fn run(session: &mut Session<'_>, options: &ReviewOptions) -> R
         let approval = Entry::review(&node, entry, options.reasons()).await;
         let approval = approval.map_err(|error| asked.refused(error))?;
         let is_asked = |c: &Command| matches!(c, Command::Review(review) if review.entry == *entry);
-        return approve::deferred(session, &node, approval, is_asked).await;
+        return approve::report_pending(session, &node, approval, is_asked).await;
     }
     let node = session.node_for_long().await?;
     session.output.working("checking the entries");
     let entries = if options.due || options.all {
-        options.chosen.filtered(&node, found(&node, options).await?, session, is_taken).await?
+        options.chosen.filtered(&node, find_entries(&node, options).await?, session, is_taken).await?
     } else {
         options.chosen.named()?
     };
@@ -68,7 +68,7 @@ pub(super) async fn run(session: &mut Session<'_>, options: &ReviewOptions) -> R
     approve::deferred_set(session, &node, requested, is_asked).await
 }
 
-async fn found(node: &Node, options: &ReviewOptions) -> Result<Vec<EntryId>, Failure> {
+async fn find_entries(node: &Node, options: &ReviewOptions) -> Result<Vec<EntryId>, Failure> {
     let refused = |error| set_refused("reviews", error);
     if options.due {
         return Tasks::reviews(node).await.map_err(refused);

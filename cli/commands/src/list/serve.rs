@@ -68,7 +68,7 @@ pub(super) async fn run(session: &mut Session<'_>, dir: &Path, listen: SocketAdd
     session.output.flush()?;
 
     let files = Router::new().fallback_service(ServeDir::new(dir));
-    let app = files.layer(middleware::from_fn_with_state(dir.to_owned(), guarded));
+    let app = files.layer(middleware::from_fn_with_state(dir.to_owned(), guard_request));
     tokio::select! {
         served = axum::serve(listener, app).into_future() => served.map_err(failed),
         // No graceful shutdown: an interrupted download can be repeated.
@@ -77,7 +77,7 @@ pub(super) async fn run(session: &mut Session<'_>, dir: &Path, listen: SocketAdd
 }
 
 /// Adds the headers, and refuses symbolic links that lead out of the folder.
-async fn guarded(State(dir): State<PathBuf>, request: Request, next: Next) -> Response {
+async fn guard_request(State(dir): State<PathBuf>, request: Request, next: Next) -> Response {
     let mut response = match is_within(&dir, request.uri().path()) {
         true => next.run(request).await,
         false => (StatusCode::NOT_FOUND, Html(NOT_FOUND)).into_response(),

@@ -58,7 +58,7 @@ impl resuming_stream::Feed for Feed {
             Err(error) => return retry_or_refuse(&asked, error),
         };
         loop {
-            connection.heard();
+            connection.note_message();
             if self.is_done(session) {
                 return Ok(StreamEnd::Done);
             }

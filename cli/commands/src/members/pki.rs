@@ -38,7 +38,7 @@ pub(crate) use self::certificates::record_issued;
 pub(crate) use self::folder::{
     CONTEXTS_FILE, DECISION_KEY_FILE, GENESIS_FILE, MEMBER_FILE, NODE_KEY_FILE, RECOVERY_KEY_FILE, person_folder,
 };
-pub(crate) use self::founding::{AuthorityParameters, default_trust_domain, found};
+pub(crate) use self::founding::{AuthorityParameters, create_member_keys, default_trust_domain};
 pub(crate) use self::passphrase::{PassphraseOptions, open_signing_key};
 pub(crate) use self::person_folder::{NodeAccess, address_for_people};
 pub(crate) use self::revoked::{CertificateStatus, KnownRevocations};

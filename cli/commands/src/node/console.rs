@@ -9,7 +9,7 @@ use comity_offline::failure::Failure;
 use serde::Serialize;
 
 use crate::connection::session::Session;
-use crate::node::node_process::stopped;
+use crate::node::node_process::wait_for_stop_signal;
 
 /// The program that opens a file in the user's default application.
 const OPENER: &str = if cfg!(target_os = "macos") {
@@ -67,7 +67,7 @@ pub(crate) async fn run(options: ConsoleOptions, session: &mut Session<'_>) -> R
     };
     let (console, mut links) = Console::for_one(person, settings).await.map_err(failed)?;
     let mut serving = std::pin::pin!(console.serve());
-    let mut stop = std::pin::pin!(stopped());
+    let mut stop = std::pin::pin!(wait_for_stop_signal());
     loop {
         tokio::select! {
             served = &mut serving => return served.map_err(failed),

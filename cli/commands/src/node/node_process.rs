@@ -22,7 +22,7 @@ pub(crate) async fn run(config: &Path) -> Result<(), Failure> {
         .stdin(Stdio::piped())
         .spawn()
         .map_err(failed)?;
-    let mut stop = std::pin::pin!(stopped());
+    let mut stop = std::pin::pin!(wait_for_stop_signal());
     let mut is_stopping = false;
     loop {
         if let Some(status) = child.try_wait().map_err(failed)? {
@@ -44,7 +44,7 @@ pub(crate) async fn run(config: &Path) -> Result<(), Failure> {
 }
 
 /// Resolves when the person or the system asks this process to end.
-pub async fn stopped() {
+pub async fn wait_for_stop_signal() {
     use tokio::signal::unix::{SignalKind, signal};
     let mut terminate = match signal(SignalKind::terminate()) {
         Ok(signal) => signal,

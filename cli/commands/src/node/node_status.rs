@@ -156,7 +156,7 @@ async fn restore(session: &mut Session<'_>, reason: String, yes: bool) -> Result
     let approval = answer::declare_loss(&node, &reason).await.map_err(|e| asked.refused(e))?;
     let whole = answer::Approval::get(&node, &approval.id).await.map_err(|e| asked.refused(e))?;
     crate::approvals::approve::note_returning(session, &whole);
-    crate::approvals::approve::deferred(session, &node, approval, |_| false).await
+    crate::approvals::approve::report_pending(session, &node, approval, |_| false).await
 }
 
 async fn start_unconfirmed(session: &mut Session<'_>, reason: String, yes: bool) -> Result<(), Failure> {
@@ -171,7 +171,7 @@ async fn start_unconfirmed(session: &mut Session<'_>, reason: String, yes: bool)
 async fn archive(session: &mut Session<'_>, before: TimeArgument) -> Result<(), Failure> {
     let node = session.node().await?;
     let asked = CallContext::about("access log", "comity node status");
-    session.output.note(&format!("leaves from before {}", before.said()));
+    session.output.note(&format!("leaves from before {}", before.in_local_and_utc()));
     let mut segments = Vec::new();
     let unreviewed = loop {
         let ArchiveResult { segment, remaining, unreviewed } =
@@ -331,7 +331,7 @@ fn details_page(style: &Style, view: &NodeStatus) -> String {
     if view.unconfirmed_by.is_some() {
         page.field("", format!("UNCONFIRMED for {}", span(view.unconfirmed_seconds)));
     }
-    page.field("witnessed", witnessed(view));
+    page.field("witnessed", witness_summary(view));
     page.fields("MISSING", view.lost.iter().map(lost_range));
     for disk in &view.disks {
         page.field("data", disk.size_text());
@@ -354,7 +354,7 @@ fn history_line(history: CommandHistory) -> String {
 }
 
 /// How far others have cosigned the access log, in one line.
-fn witnessed(node: &NodeStatus) -> String {
+fn witness_summary(node: &NodeStatus) -> String {
     if node.witnesses.is_empty() {
         return "nobody else votes: nobody cosigns it".to_owned();
     }

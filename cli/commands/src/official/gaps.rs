@@ -106,7 +106,7 @@ pub(crate) async fn run(command: GapsCommand, session: &mut Session<'_>) -> Resu
         (Some(GapVerb::Draft(options)), ..) => drafting::together(*options, session).await,
         (Some(GapVerb::Dismiss(options)), ..) => dismissing::dismiss(options, session).await,
         (Some(GapVerb::Reopen(options)), ..) => dismissing::judge(options, true, session).await,
-        (Some(GapVerb::Dismissed(selection)), ..) => dismissing::dismissed(&selection, session).await,
+        (Some(GapVerb::Dismissed(selection)), ..) => dismissing::list_dismissed(&selection, session).await,
         (Some(GapVerb::Scope(command)), ..) => scope::run(command, session).await,
         (Some(GapVerb::Include(SubjectOptions { record, reason })), ..) => {
             scope::include(record, reason, session).await

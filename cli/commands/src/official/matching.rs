@@ -16,8 +16,8 @@ use comity_offline::page::{Page, table};
 use serde::Serialize;
 
 use self::batch::BatchOptions;
-pub(crate) use self::candidates::undecided;
-use self::candidates::{CandidateOptions, candidates, decided, refused};
+pub(crate) use self::candidates::undecided_pairs;
+use self::candidates::{CandidateOptions, candidates, decision_failure, decisions_in_force};
 use self::different::{mixed_in_words, mixed_texts};
 use self::transfer::ImportOptions;
 use crate::connection::refusal::CallContext;
@@ -179,7 +179,7 @@ async fn record_decision(options: DecideOptions, is_same: bool, session: &mut Se
     let DecideOptions { a, b, reason, force } = options;
     let decision = NewMatchDecision { a, b, is_same, reason, force };
     let node = session.node_for_lists().await?;
-    let view = MatchDecision::decide(&node, &decision).await.map_err(|error| refused(&decision, error))?;
+    let view = MatchDecision::decide(&node, &decision).await.map_err(|error| decision_failure(&decision, error))?;
     let mixed = if is_same { Vec::new() } else { mixed_texts(&node, Some(&decision.a), session).await };
     let in_words = |decision: &MatchDecision| {
         let what = if decision.is_same { "one subject" } else { "two subjects" };
@@ -206,7 +206,7 @@ struct DecidedView<'a> {
 }
 
 async fn decisions(session: &mut Session<'_>) -> Result<(), Failure> {
-    let view = DecisionsView { decisions: decided(&session.node().await?).await? };
+    let view = DecisionsView { decisions: decisions_in_force(&session.node().await?).await? };
     session.output.show(&view, |style| {
         let rows = view.decisions.iter().map(|d| {
             let time = time_argument::minute(d.time);

@@ -18,7 +18,7 @@ use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 use crate::input::typed;
 use crate::personal_data::erasure_residue;
-use crate::records::asked;
+use crate::records::call_context;
 
 #[derive(Debug, Clone, Args)]
 pub(crate) struct EraseOptions {
@@ -77,7 +77,7 @@ pub(super) async fn run(options: EraseOptions, session: &mut Session<'_>) -> Res
     records.sort();
     records.dedup();
     let [record] = records[..] else { return erase_many(&records, options, &node, session).await };
-    let mut preview = ErasurePreview::get(&node, record).await.map_err(|error| asked(record).refused(error))?;
+    let mut preview = ErasurePreview::get(&node, record).await.map_err(|error| call_context(record).refused(error))?;
     let overruled = preview.overrule(|party| options.overrule.contains(party));
     let Some(reason) = options.reason.filter(|_| !options.dry_run && !preview.is_erased) else {
         return session.output.show(&preview, |style| page(style, &preview));
@@ -94,7 +94,8 @@ pub(super) async fn run(options: EraseOptions, session: &mut Session<'_>) -> Res
     }
     session.confirm(&format!("{record} will be erased, which cannot be undone"), &record.to_string(), options.yes)?;
     let approval = ErasurePreview::request(&node, record, reason, &overruled).await;
-    approve::deferred(session, &node, approval.map_err(|error| asked(record).refused(error))?, |_| false).await
+    approve::report_pending(session, &node, approval.map_err(|error| call_context(record).refused(error))?, |_| false)
+        .await
 }
 
 async fn erase_reasons(
@@ -115,7 +116,7 @@ async fn erase_reasons(
     };
     session.confirm(&format!("{what}, will be erased, which cannot be undone"), review.as_str(), options.yes)?;
     let approval = ReviewReasons::erase(node, review, reason).await.map_err(refused)?;
-    approve::deferred(session, node, approval, |_| false).await
+    approve::report_pending(session, node, approval, |_| false).await
 }
 
 async fn erase_many(
@@ -153,7 +154,7 @@ async fn erase_many(
     let count = counted(preview.records.len(), "record");
     session.confirm(&format!("{count} will be erased, which cannot be undone"), "erase", options.yes)?;
     let approval = ErasuresPreview::request(node, records, reason).await.map_err(refused)?;
-    approve::deferred(session, node, approval, |_| false).await
+    approve::report_pending(session, node, approval, |_| false).await
 }
 
 fn page_of_many(style: &Style, preview: &ErasuresPreview) -> String {

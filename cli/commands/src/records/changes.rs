@@ -93,7 +93,7 @@ impl Feed for Changes {
         loop {
             let answer = feed.next().await;
             // A feed can be silent for days while the node is there.
-            connection.heard();
+            connection.note_message();
             let batch = match answer {
                 Ok(Some(batch)) => batch,
                 Ok(None) => return retry_or_fail(Failure::error("the node has closed the connection")),

@@ -12,7 +12,7 @@ use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use comity_offline::output::in_shell;
 
-use super::{asked, ensure_kind, get, noun, print_draft, show_command};
+use super::{call_context, ensure_kind, get, noun, print_draft, show_command};
 use crate::approvals::approve;
 use crate::connection::session::Session;
 use crate::records::draft_file::{self, VersionedDocument};
@@ -87,13 +87,13 @@ impl Shares {
     }
 }
 
-fn refused(before: &Record, error: CallError) -> Failure {
+fn edit_failure(before: &Record, error: CallError) -> Failure {
     // After a restore or an annulment, a record can be saved that cannot be corrected.
     let is_paused = matches!(error.reason(), Some(Reason::VersionLost | Reason::RecordState))
         && matches!(before.state, RecordState::Draft | RecordState::Shared)
         && before.has_shares_to_keep();
     let needs_end = is_paused || error.reason() == Some(Reason::SharesWouldEnd);
-    let failure = asked(before.id).refused(error);
+    let failure = call_context(before.id).refused(error);
     if needs_end { failure.next(END_SHARES) } else { failure }
 }
 
@@ -125,8 +125,9 @@ pub(super) async fn replace(
         return correct(session, node, etag, before, document).await;
     }
     confirm_other_marking(session, before, document)?;
-    let updated =
-        Record::update(node, id, etag, document, shares.end_shares).await.map_err(|error| refused(before, error))?;
+    let updated = Record::update(node, id, etag, document, shares.end_shares)
+        .await
+        .map_err(|error| edit_failure(before, error))?;
     show_saved(session, etag, &updated)?;
     if updated.etag == etag {
         return Ok(());
@@ -152,8 +153,8 @@ async fn correct(
     match Record::correct(node, before.id, etag, document).await {
         Ok(RecordChange::Done(saved)) => show_saved(session, etag, &saved),
         // A correction makes no command for the list, so there is nothing to sign.
-        Ok(RecordChange::Pending(approval)) => approve::deferred(session, node, *approval, |_| false).await,
-        Err(error) => Err(refused(before, error)),
+        Ok(RecordChange::Pending(approval)) => approve::report_pending(session, node, *approval, |_| false).await,
+        Err(error) => Err(edit_failure(before, error)),
     }
 }
 

@@ -13,9 +13,9 @@ use comity_core::values::canonical::{Hex32, SafeInt};
 use comity_core::{RecordId, RecordKind, VersionId};
 use comity_offline::failure::Failure;
 
-use self::own::own;
+use self::own::fetch_own_evidence;
 use super::editing::{self, ReplacedVersion, Shares};
-use super::{ListOptions, ShareOptions, asked, ensure_kind, get, show_command, show_dry_run};
+use super::{ListOptions, ShareOptions, call_context, ensure_kind, get, show_command, show_dry_run};
 use crate::approvals::approve;
 use crate::connection::session::Session;
 use crate::input::time_argument::TimeArgument;
@@ -163,9 +163,9 @@ pub(crate) async fn run(command: EvidenceCommand, session: &mut Session<'_>) -> 
         EvidenceCommand::Custody(custody) => hand_over(session, custody).await,
         EvidenceCommand::Edit { id, file, etag, shares } => {
             let VersionedDocument { version, document: described } = read_description(session, &file).await?;
-            let (now, record) = own(session, id).await?;
+            let (now, record) = fetch_own_evidence(session, id).await?;
             let etag = ReplacedVersion { etag, file: &file, in_file: version }.etag(&record)?;
-            let document = checked(with_kept_fields(described, &now))?;
+            let document = validate_evidence(with_kept_fields(described, &now))?;
             let node = session.node().await?;
             editing::replace(session, &node, etag, &record, &document, shares).await
         }
@@ -193,7 +193,7 @@ fn with_hash(
     given: Option<Hex32>,
 ) -> Result<Document, Failure> {
     let (digest, bytes) = match (material, given) {
-        (None, None) => return checked(evidence),
+        (None, None) => return validate_evidence(evidence),
         (Some(path), _) => {
             let hashed = hashing::hash(session, path)?;
             (hashed.sha256, SafeInt::new(hashed.bytes))
@@ -208,7 +208,7 @@ fn with_hash(
     }
     evidence.sha256 = Some(digest);
     evidence.bytes = bytes;
-    checked(evidence)
+    validate_evidence(evidence)
 }
 
 /// Copies hash, size and custody from the current version if the new description leaves them out.
@@ -221,7 +221,7 @@ fn with_kept_fields(mut described: Box<Evidence>, now: &Evidence) -> Box<Evidenc
     described
 }
 
-fn checked(evidence: Box<Evidence>) -> Result<Document, Failure> {
+fn validate_evidence(evidence: Box<Evidence>) -> Result<Document, Failure> {
     let document = Document::Evidence(evidence);
     document.check().map_err(|violations| {
         Failure::error("the description is invalid").fields(&violations).next("comity evidence add --example")
@@ -230,12 +230,12 @@ fn checked(evidence: Box<Evidence>) -> Result<Document, Failure> {
 }
 
 async fn hand_over(session: &mut Session<'_>, custody: Custody) -> Result<(), Failure> {
-    let (mut evidence, _) = own(session, custody.id).await?;
+    let (mut evidence, _) = fetch_own_evidence(session, custody.id).await?;
     if let Some(path) = &custody.check {
         let found = hashing::hash(session, path)?;
         ensure_same(custody.id, path, (evidence.sha256, evidence.bytes), &found)?;
     }
-    custody.at.iter().for_each(|at| session.output.note(&format!("handed over at {}", at.said())));
+    custody.at.iter().for_each(|at| session.output.note(&format!("handed over at {}", at.in_local_and_utc())));
     let at = custody.at.map_or_else(jiff::Timestamp::now, |when| when.0);
     let event = CustodyEvent {
         from: custody.from,
@@ -253,8 +253,8 @@ async fn hand_over(session: &mut Session<'_>, custody: Custody) -> Result<(), Fa
     match Record::add_custody_event(&node, id, &event).await {
         Ok(RecordChange::Done(changed)) => editing::show_changed(session, &changed),
         // Sharing makes no command for the list, so there is nothing to sign.
-        Ok(RecordChange::Pending(approval)) => approve::deferred(session, &node, *approval, |_| false).await,
-        Err(error) => Err(asked(id).refused(error)),
+        Ok(RecordChange::Pending(approval)) => approve::report_pending(session, &node, *approval, |_| false).await,
+        Err(error) => Err(call_context(id).refused(error)),
     }
 }
 

@@ -211,5 +211,5 @@ async fn reply(session: &mut Session<'_>, id: RecordId, records: Option<&[Record
         )),
         _ => asked.refused(error),
     })?;
-    approve::deferred(session, &node, approval, |_| false).await
+    approve::report_pending(session, &node, approval, |_| false).await
 }

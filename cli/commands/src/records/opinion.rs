@@ -6,7 +6,7 @@ use comity_core::records::document::{LinkTarget, Stance};
 use comity_core::{RecordId, RecordKind};
 use comity_offline::failure::Failure;
 
-use super::{ListOptions, asked};
+use super::{ListOptions, call_context};
 use crate::approvals::approve;
 use crate::connection::session::Session;
 
@@ -60,11 +60,11 @@ pub(crate) async fn run(command: OpinionCommand, session: &mut Session<'_>) -> R
             let node = session.node().await?;
             let text = message.unwrap_or_default();
             let approval =
-                Record::give_opinion(&node, about, stance, &text).await.map_err(|e| asked(about).refused(e))?;
+                Record::give_opinion(&node, about, stance, &text).await.map_err(|e| call_context(about).refused(e))?;
             if let Some(opinion) = approval.record() {
                 super::warn_if_hidden_from(session, &node, opinion, about.originator()).await;
             }
-            approve::deferred(session, &node, approval, |_| false).await
+            approve::report_pending(session, &node, approval, |_| false).await
         }
         OpinionCommand::Show { id } => super::show(session, KIND, id).await,
         OpinionCommand::List { on, options } => super::list(session, KIND, on.map(LinkTarget::Record), &options).await,

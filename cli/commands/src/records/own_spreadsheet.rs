@@ -75,7 +75,7 @@ pub(crate) async fn read(
         return Err(Failure::usage(format!("{}: {problem}", file.display()))
             .next("repeat this without --tier, --map, --print-map and --kind"));
     }
-    let columns = map.columns(&grid).map_err(|error| refused(file, sheet, error))?;
+    let columns = map.columns(&grid).map_err(|error| spreadsheet_failure(file, sheet, error))?;
     if sheet.is_none() && !grid.other_sheets.is_empty() {
         let others = text::clean(&grid.other_sheets.join(", "), false);
         session.output.note(&format!("sheets that are not read (choose one with --sheet): {others}"));
@@ -94,7 +94,7 @@ pub(crate) async fn read(
     marking.check("marking", &mut violations);
     violations.into_result().map_err(|violations| Failure::usage("the marking is invalid").fields(&violations))?;
     let drafts = spreadsheet::drafts(&grid, &columns, options.kind, &marking, &hints);
-    drafts.map(Some).map_err(|error| refused(file, sheet, error))
+    drafts.map(Some).map_err(|error| spreadsheet_failure(file, sheet, error))
 }
 
 fn printed_map(columns: &[Column]) -> String {
@@ -120,7 +120,7 @@ fn note_columns(session: &mut Session<'_>, grid: &Grid, columns: &[Column]) {
     }
 }
 
-fn refused(file: &Path, sheet: Option<&str>, error: SpreadsheetError) -> Failure {
+fn spreadsheet_failure(file: &Path, sheet: Option<&str>, error: SpreadsheetError) -> Failure {
     let failure = Failure::error(format!("{}: nothing was imported: {error}", file.display()));
     match error {
         SpreadsheetError::MissingColumns(_) | SpreadsheetError::NoNames => {

@@ -13,7 +13,7 @@ use comity_offline::failure::Failure;
 use comity_offline::page::one_line;
 
 use super::proposal_selection::{ChosenProposals, ProposalArgument};
-use super::{asked, get};
+use super::{call_context, get};
 use crate::approvals::approve;
 use crate::approvals::batches::{ensure_fits, set_refused};
 use crate::connection::session::Session;
@@ -78,10 +78,10 @@ async fn table_one(
         Some(entry) => Motion::Amend { entry, proposal: id },
     };
     let approval = Record::table(&node, id, record.etag, amends.as_ref(), confirm_base).await;
-    let approval = approval.map_err(|e| asked(id).refused(e))?;
+    let approval = approval.map_err(|e| call_context(id).refused(e))?;
     let text = record.own_proposal().map(|proposal| proposal.public_part());
     let is_asked = |command: &Command| text.as_ref().is_ok_and(|text| approval.tables_proposal(command, &motion, text));
-    approve::deferred(session, &node, approval.clone(), is_asked).await
+    approve::report_pending(session, &node, approval.clone(), is_asked).await
 }
 
 /// Selects the proposals that a filter may table, in the same order.

@@ -44,7 +44,7 @@ pub(super) fn page(style: &Style, view: &Record, status: Option<&ProposalStatus>
     page.field("author", &view.author);
     page.field("created", time_argument::local(view.create_time));
     page.field("changed", time_argument::local(view.update_time));
-    page.fields("shared with", view.all_shares.iter().map(shared));
+    page.fields("shared with", view.all_shares.iter().map(share_text));
     page.fields("held by", holders::lines(view));
     page.field("ballot", text_or_empty(status.and_then(ProposalStatus::ballot)));
     if view.document.is_some() {
@@ -60,7 +60,7 @@ pub(super) fn page(style: &Style, view: &Record, status: Option<&ProposalStatus>
 }
 
 /// The party of a share and, if it gets nothing now, the reason.
-fn shared(share: &Share) -> String {
+fn share_text(share: &Share) -> String {
     let until = time_argument::local(share.until);
     let until = if until.is_empty() { until } else { format!(" until {until}") };
     let onward = match share.grant {

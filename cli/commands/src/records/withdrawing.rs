@@ -9,7 +9,7 @@ use comity_offline::failure::Failure;
 use comity_offline::member_codes::in_cell;
 use comity_offline::page::{Style, table};
 
-use super::asked;
+use super::call_context;
 use super::proposal_selection::{ChosenProposals, proposals};
 use super::view::{RecordsView, title};
 use crate::connection::session::Session;
@@ -47,7 +47,7 @@ pub(super) async fn withdraw(session: &mut Session<'_>, chosen: ChosenProposals,
     let style = session.output.style();
     session.output.note(&rows(&style, &drafts));
     for draft in drafts.iter().filter(|draft| draft.held_by.iter().any(|holder| holder.is_lost_version)) {
-        let whole = Record::get(&node, draft.id).await.map_err(|error| asked(draft.id).refused(error))?;
+        let whole = Record::get(&node, draft.id).await.map_err(|error| call_context(draft.id).refused(error))?;
         crate::approvals::approve::warnings::caution(session, &whole.last_copies_ended());
     }
     session.confirm(
@@ -73,7 +73,7 @@ pub(super) async fn withdraw(session: &mut Session<'_>, chosen: ChosenProposals,
                 session.output.note(&format!("{id} was tabled meanwhile, and waits for approval {}", approval.id))
             }
             Err(error) => {
-                ended = Err(asked(*id).refused(error).next("repeat this for the rest"));
+                ended = Err(call_context(*id).refused(error).next("repeat this for the rest"));
                 break;
             }
         }

@@ -96,7 +96,7 @@ pub(crate) async fn run(command: DossierCommand, session: &mut Session<'_>) -> R
                 approval.map_err(|error| CallContext::about("dossier", "comity approve list").refused(error))?;
             approve::dossier::warn_of_omissions(session, &approval.omissions);
             // It makes no command for the list, so there is nothing to sign.
-            approve::deferred(session, &node, approval, |_| false).await
+            approve::report_pending(session, &node, approval, |_| false).await
         }
         DossierCommand::Write { approval, dir, material } => {
             Box::pin(write::run(session, &approval, &dir, material.as_deref())).await

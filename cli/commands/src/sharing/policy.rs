@@ -216,7 +216,7 @@ async fn apply(session: &mut Session<'_>, party: MemberId, file: &str) -> Result
         };
         CallContext::about(format!("policy for {party}"), next).refused(error)
     })?;
-    approve::deferred(session, &node, approval, |_| false).await?;
+    approve::report_pending(session, &node, approval, |_| false).await?;
     // The approval exists already, so a failed simulation is ignored.
     if let Ok(Simulation { lost: lost @ 1.., .. }) = Simulation::get(&node, party, text).await {
         session.output.note(&format!(

@@ -36,7 +36,7 @@ pub(crate) fn show(page: &mut Page, previews: &[PolicyPreview]) {
 pub(crate) fn show_gained(page: &mut Page, gained: &GainedRecords) {
     let mut of_parties: BTreeMap<&[MemberId], Vec<String>> = BTreeMap::new();
     for it in &gained.records {
-        of_parties.entry(&it.parties).or_default().push(seen(it.record, it.sees));
+        of_parties.entry(&it.parties).or_default().push(visibility_text(it.record, it.sees));
     }
     page.heading("What partners will newly see");
     for (parties, records) in of_parties {
@@ -49,7 +49,7 @@ pub(crate) fn show_gained(page: &mut Page, gained: &GainedRecords) {
 }
 
 /// How much of a record a partner sees.
-pub(crate) fn seen(record: RecordId, sees: ReleaseLevel) -> String {
+pub(crate) fn visibility_text(record: RecordId, sees: ReleaseLevel) -> String {
     match sees {
         ReleaseLevel::Discover => format!("that {record} exists, and its marking"),
         ReleaseLevel::Read => format!("{record} without its sources"),

@@ -15,7 +15,7 @@ use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 use crate::input::selection::{Limit, Selection};
 use crate::input::time_argument;
-use crate::records::asked;
+use crate::records::call_context;
 
 /// The most recalls that are shown.
 const RECALLS_MAX: usize = 100_000;
@@ -150,15 +150,19 @@ pub(crate) async fn run(command: RecallCommand, session: &mut Session<'_>) -> Re
                 yes,
             )?;
             let node = session.node().await?;
-            Recall::start(&node, record, reason).await.map_err(|error| asked(record).refused(error))?
+            Recall::start(&node, record, reason).await.map_err(|error| call_context(record).refused(error))?
         }
         RecallCommand::Retain { record, reason } => {
             let node = session.node().await?;
-            ReceivedRecall::retain_copy(&node, record, reason).await.map_err(|error| asked(record).refused(error))?
+            ReceivedRecall::retain_copy(&node, record, reason)
+                .await
+                .map_err(|error| call_context(record).refused(error))?
         }
         RecallCommand::StopRetaining { record } => {
             let node = session.node().await?;
-            ReceivedRecall::stop_retaining_copy(&node, record).await.map_err(|error| asked(record).refused(error))?
+            ReceivedRecall::stop_retaining_copy(&node, record)
+                .await
+                .map_err(|error| call_context(record).refused(error))?
         }
         RecallCommand::CannotComply { recall, reason } => {
             let node = session.node().await?;
@@ -167,7 +171,7 @@ pub(crate) async fn run(command: RecallCommand, session: &mut Session<'_>) -> Re
         }
     };
     let node = session.node().await?;
-    approve::deferred(session, &node, approval, |_| false).await
+    approve::report_pending(session, &node, approval, |_| false).await
 }
 
 async fn status(session: &mut Session<'_>, id: RecordId) -> Result<(), Failure> {

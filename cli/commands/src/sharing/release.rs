@@ -18,7 +18,7 @@ use crate::connection::session::Session;
 use crate::input::selection::Selection;
 use crate::input::time_argument::Until;
 use crate::input::{time_argument, typed};
-use crate::records::{asked, warn_if_hidden_from};
+use crate::records::{call_context, warn_if_hidden_from};
 
 /// The verbs of `comity release`.
 #[derive(Debug, Clone, Subcommand)]
@@ -138,15 +138,15 @@ pub(crate) async fn run(command: ReleaseCommand, session: &mut Session<'_>) -> R
         ReleaseCommand::Grant { about, to, purpose, intended_use, until } => {
             let terms = ReleaseTerms { to, purpose, intended_use, until: until.map(Until::instant) };
             let approval =
-                OnwardRelease::grant(&node, about, terms).await.map_err(|error| asked(about).refused(error))?;
-            until.iter().for_each(|until| session.output.note(&until.said()));
+                OnwardRelease::grant(&node, about, terms).await.map_err(|error| call_context(about).refused(error))?;
+            until.iter().for_each(|until| session.output.note(&until.in_local_and_utc()));
             approval
         }
         ReleaseCommand::Refuse { request, reason } => {
-            OnwardRelease::refuse(&node, request, reason).await.map_err(|error| asked(request).refused(error))?
+            OnwardRelease::refuse(&node, request, reason).await.map_err(|error| call_context(request).refused(error))?
         }
     };
-    approve::deferred(session, &node, approval, |_| false).await
+    approve::report_pending(session, &node, approval, |_| false).await
 }
 
 async fn request(
@@ -158,7 +158,7 @@ async fn request(
 ) -> Result<Approval, Failure> {
     let new = NewReleaseRequest { record, to, purpose, intended_use, until: until.map(Until::instant) };
     let approval = OnwardRelease::request(node, new).await.map_err(|error| {
-        let (reason, failure) = (error.reason().filter(|_| to == node.member()), asked(record).refused(error));
+        let (reason, failure) = (error.reason().filter(|_| to == node.member()), call_context(record).refused(error));
         match reason {
             Some(Reason::NeverInProceedings) => failure.next("ask its originator to change the marking"),
             Some(Reason::FieldInvalid) => failure.next("comity release consent --help"),
@@ -168,7 +168,7 @@ async fn request(
     if let Some(request) = approval.record() {
         warn_if_hidden_from(session, node, request, record.originator()).await;
     }
-    until.iter().for_each(|until| session.output.note(&until.said()));
+    until.iter().for_each(|until| session.output.note(&until.in_local_and_utc()));
     Ok(approval)
 }
 

@@ -65,11 +65,15 @@ async fn decide(
     }
     session.output.working("approving");
     let decided = Approval::approve_set(node, id, &approval.etag, &struck, &signatures).await;
-    finished(session, node, decided.map_err(|error| not_approved(id, error))?).await
+    wait_until_finished(session, node, decided.map_err(|error| not_approved(id, error))?).await
 }
 
 /// Waits for as long as the node carries the set out.
-async fn finished(session: &mut Session<'_>, node: &Node, mut approval: Approval) -> Result<Approval, Failure> {
+async fn wait_until_finished(
+    session: &mut Session<'_>,
+    node: &Node,
+    mut approval: Approval,
+) -> Result<Approval, Failure> {
     // Ends the line that shows the previous step.
     session.output.flush()?;
     let is_shown = session.output.can_draw_progress() && approval.state == ApprovalState::Running;

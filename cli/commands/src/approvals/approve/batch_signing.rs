@@ -78,7 +78,7 @@ async fn sign_requested(
         status::note_unsigned(session, &approval.id);
         return Ok(approval);
     }
-    let to_sign = checked(session, node, &approval).await?;
+    let to_sign = verified_batch(session, node, &approval).await?;
     if let Some((_, other)) = to_sign.commands().iter().find(|(_, it)| !is_asked(it)) {
         return Err(status::not_requested(&approval.id, &other.in_words()));
     }
@@ -98,7 +98,7 @@ pub(super) async fn sign(
     approval: &Approval,
     yes: bool,
 ) -> Result<(), Failure> {
-    let to_sign = checked(session, node, approval).await?;
+    let to_sign = verified_batch(session, node, approval).await?;
     if to_sign.commands().is_empty() {
         return Err(status::nothing_to_sign(&approval.id));
     }
@@ -106,7 +106,7 @@ pub(super) async fn sign(
     status::report_pending(session, &signed, &signed)
 }
 
-async fn checked(session: &mut Session<'_>, node: &Node, approval: &Approval) -> Result<BatchToSign, Failure> {
+async fn verified_batch(session: &mut Session<'_>, node: &Node, approval: &Approval) -> Result<BatchToSign, Failure> {
     session.output.working("checking each command against its text");
     let items = BatchItem::all(node, &approval.id).await.map_err(|error| about(&approval.id).refused(error))?;
     seen_versions::ensure_items_shown(session, &approval.id, approval.is_by(node.caller()), items.iter())?;

@@ -56,7 +56,7 @@ pub(super) fn show(page: &mut Page, details: &Details, is_pending: bool) -> Valu
     for (parties, ReleasePreview { record, sees, missing, .. }) in ReleasePreview::grouped(&reaches) {
         let sees = match sees {
             None => format!("NOTHING of {record}{}", missing.first().map(|why| format!(": {why}")).unwrap_or_default()),
-            Some(sees) => crate::sharing::policy_preview::seen(*record, *sees),
+            Some(sees) => crate::sharing::policy_preview::visibility_text(*record, *sees),
         };
         let codes = member_codes::joined(&parties, ", ");
         if parties.len() <= CODES_IN_LABEL {

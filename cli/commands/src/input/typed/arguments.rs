@@ -43,7 +43,7 @@ pub(crate) fn word<T: FromStr>(typed: &str) -> Result<T, T::Err> {
 
 /// Removes what was copied together with an id from a sentence or a table: quotes, brackets, a full stop, and a word
 /// before it, as in `proposal FR-P-8K3M9QXT2V4N6R7W`.
-fn copied(typed: &str) -> String {
+fn strip_copied_punctuation(typed: &str) -> String {
     let typed = text::code(typed);
     let is_around = |c: char| !c.is_alphanumeric() && c != '-';
     let bare = typed.trim_matches(is_around);
@@ -63,19 +63,19 @@ fn fix_lookalikes(id: &str) -> String {
 
 /// A record's id, `fr-p-8k3m9qxt2v4n6r7w`.
 pub(crate) fn record(typed: &str) -> Result<RecordId, <RecordId as FromStr>::Err> {
-    word(typed).or_else(|error| fix_lookalikes(&copied(typed)).parse().map_err(|_| error))
+    word(typed).or_else(|error| fix_lookalikes(&strip_copied_punctuation(typed)).parse().map_err(|_| error))
 }
 
 /// Normalizes an approval's id, such as `a-q550qjyj`. `None` if the text is not such an id.
 pub(crate) fn approval_id(typed: &str) -> Option<String> {
-    let typed = fix_lookalikes(&copied(typed));
+    let typed = fix_lookalikes(&strip_copied_punctuation(typed));
     let digits = typed.strip_prefix("A-")?;
     (digits.len() == 8 && digits.bytes().all(|byte| byte.is_ascii_alphanumeric())).then_some(typed)
 }
 
 /// Parses an approval's id, with or without the prefix `A-`.
 pub(crate) fn approval(typed: &str) -> Result<String, Infallible> {
-    let typed = copied(typed);
+    let typed = strip_copied_punctuation(typed);
     Ok(approval_id(&typed).or_else(|| approval_id(&format!("A-{typed}"))).unwrap_or(typed))
 }
 
@@ -85,7 +85,7 @@ pub(crate) fn entry(typed: &str) -> Result<EntryId, <EntryId as FromStr>::Err> {
     // `match` and `gaps` write an entry with the prefix `agreed:`.
     let short =
         short.split_once(':').filter(|(list, _)| list.eq_ignore_ascii_case("agreed")).map_or(&*short, |it| it.1.trim());
-    let plain = copied(short);
+    let plain = strip_copied_punctuation(short);
     // Add the usual prefix if it is missing.
     let whole = if plain.starts_with(|c: char| c.is_ascii_digit()) { format!("CW-{plain}") } else { plain };
     let (before, number) = whole.rsplit_once('-').unwrap_or((&whole, ""));
@@ -146,7 +146,9 @@ fn argument(arg: Arg, short: &ShortIds) -> Arg {
     if is::<RecordId>(&arg) {
         let short = short.clone();
         return arg.value_parser(move |typed: &str| {
-            record(typed).or_else(|error| short.record(typed).or_else(|| short.record(&copied(typed))).ok_or(error))
+            record(typed).or_else(|error| {
+                short.record(typed).or_else(|| short.record(&strip_copied_punctuation(typed))).ok_or(error)
+            })
         });
     }
     if is::<PartialDate>(&arg) {

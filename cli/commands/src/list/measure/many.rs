@@ -20,7 +20,7 @@ pub(super) async fn attach(
     file: Option<&str>,
     measure: &Measure,
 ) -> Result<(), Failure> {
-    let measures = for_each(named(entries, file)?, measure)?;
+    let measures = for_each(named_entries(entries, file)?, measure)?;
     let node = session.node_for_long().await?;
     session.output.working("checking the measures");
     let requested = answer::measure::attach_all(&node, &measures).await;
@@ -37,7 +37,7 @@ pub(super) async fn end(
     (id, legal_act, only_dropped): (Option<MeasureId>, Option<String>, bool),
     ended: Option<PartialDate>,
 ) -> Result<(), Failure> {
-    let (is_all, entries) = (entries.is_empty() && file.is_none(), Vec::from_iter(named(entries, file)?));
+    let (is_all, entries) = (entries.is_empty() && file.is_none(), Vec::from_iter(named_entries(entries, file)?));
     let (node, refused) = (session.node_for_long().await?, |error| batches::set_refused("measures", error));
     session.output.working("checking the measures");
     let found = if is_all {
@@ -83,7 +83,7 @@ pub(super) async fn end(
     approve::deferred_set(session, &node, requested, is_asked).await
 }
 
-fn named(entries: &[EntryId], file: Option<&str>) -> Result<BTreeSet<EntryId>, Failure> {
+fn named_entries(entries: &[EntryId], file: Option<&str>) -> Result<BTreeSet<EntryId>, Failure> {
     let mut entries: BTreeSet<EntryId> = entries.iter().cloned().collect();
     if let Some(file) = file {
         entries.extend(id_file::read(file, "an entry", |cell| typed::entry(cell).ok())?);

@@ -97,7 +97,7 @@ pub(super) async fn once(
     {
         cache::write(&path, now);
     }
-    let (published, known) = published.map_err(|error| refused(dir, &error))?;
+    let (published, known) = published.map_err(|error| publish_failure(dir, &error))?;
     let view = PublishedView { dir: dir.display().to_string(), pages: published.pages, index: published.index };
     session.output.show(&view, |style| {
         let mut page = Page::new(style);
@@ -129,7 +129,7 @@ pub(super) async fn once(
     Ok(view.index.size)
 }
 
-fn refused(dir: &Path, error: &PublishError) -> NotPublished {
+fn publish_failure(dir: &Path, error: &PublishError) -> NotPublished {
     let (exit, next) = match error {
         PublishError::Fork(_) => (Exit::VerificationFailed, "comity list status".to_owned()),
         PublishError::Older { .. } | PublishError::AnnulmentMissing(_) => {

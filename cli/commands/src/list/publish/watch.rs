@@ -17,7 +17,7 @@ use super::options::PublishOptions;
 use crate::connection::refusal::CallContext;
 use crate::connection::resuming_stream::{StreamEnd, retry_or_fail, retry_or_refuse};
 use crate::connection::session::Session;
-use crate::node::node_process::stopped;
+use crate::node::node_process::wait_for_stop_signal;
 
 /// How long to wait after a failure before trying again.
 const TRY_AGAIN_AFTER: Duration = Duration::from_secs(30);
@@ -40,7 +40,7 @@ pub(super) async fn run(
     let mut folder = FollowedFolder::new(&options.dir, known);
     let followed = tokio::select! {
         followed = follow(session, options, genesis, list, &mut folder) => followed,
-        () = stopped() => Ok(()),
+        () = wait_for_stop_signal() => Ok(()),
     };
     if let (Some(path), Some(known)) = (cache::folder(session, &options.dir), folder.end()) {
         cache::write(&path, &known);

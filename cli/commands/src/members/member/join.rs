@@ -43,7 +43,7 @@ fn set_up(session: &mut Session<'_>, options: &JoinOptions) -> Result<(), Failur
         Some(invitation) => {
             keys_folder::apply_replacement(&folders.keys, invitation.list.state.roster())?;
             agreed_keys::ensure_here(invitation, options.member, folders)?;
-            own_row::invited(session, options, invitation, &folders.keys)?
+            own_row::row_for_invitation(session, options, invitation, &folders.keys)?
         }
     };
     node_files::copy_keys(folders)?;

@@ -245,7 +245,7 @@ pub(super) async fn change(
     let member = node.member();
     let asked = CallContext::about(format!("keys of {member}"), format!("comity member show {member}"));
     let approval = Member::change_keys(node, command, proofs).await.map_err(|error| asked.refused(error))?;
-    approve::deferred(session, node, approval, |waiting| waiting == command).await
+    approve::report_pending(session, node, approval, |waiting| waiting == command).await
 }
 
 #[derive(Debug, Clone, Serialize)]

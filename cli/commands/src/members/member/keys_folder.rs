@@ -30,7 +30,10 @@ pub(super) fn node_name(incarnation: u32) -> String {
 }
 
 /// The member's entry in the roster, if that has the node key of the signed replacement in `replacement`.
-pub(super) fn accepted<'a>(replacement: &Path, roster: &'a Roster) -> Result<Option<&'a MemberState>, Failure> {
+pub(super) fn accepted_member_state<'a>(
+    replacement: &Path,
+    roster: &'a Roster,
+) -> Result<Option<&'a MemberState>, Failure> {
     let row = read_row(&replacement.join(MEMBER_FILE))?;
     Ok(roster.get(row.member).filter(|standing| standing.row.node_key == row.node_key))
 }
@@ -43,7 +46,7 @@ pub(super) fn apply_replacement(folder: &Path, roster: &Roster) -> Result<(), Fa
     if !command.exists() {
         return Ok(());
     }
-    let Some(standing) = accepted(&replacement, roster)? else { return Err(not_submitted(&command)) };
+    let Some(standing) = accepted_member_state(&replacement, roster)? else { return Err(not_submitted(&command)) };
     let former_name = node_name(standing.incarnation.saturating_sub(1));
     let former = folder.join(format!("former-{former_name}"));
     // A new authority says that somebody else may have the old machine, and with it the console's key.

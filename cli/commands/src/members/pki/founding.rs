@@ -29,7 +29,7 @@ pub(crate) fn default_trust_domain(member: MemberId) -> Result<TrustDomain, Fail
 }
 
 /// Makes the three keys, member.json, and the authority unless the member has its own PKI.
-pub(crate) fn found(
+pub(crate) fn create_member_keys(
     founding: AuthorityParameters,
     folder: &Path,
     force: bool,

@@ -11,7 +11,7 @@ use comity_offline::page::Page;
 use serde::Serialize;
 
 use super::folder::{DECISION_KEY_FILE, FolderOptions, MEMBER_FILE, NODE_KEY_FILE, RECOVERY_KEY_FILE, in_folder};
-use super::founding::{AuthorityParameters, default_trust_domain, found};
+use super::founding::{AuthorityParameters, create_member_keys, default_trust_domain};
 use super::overwrite::{Overwrite, check_overwrite};
 use super::passphrase::PassphraseOptions;
 use super::roots::read_roots;
@@ -79,7 +79,7 @@ pub(super) fn run(session: &mut Session<'_>, options: InitOptions) -> Result<(),
     let encrypted = passphrase.is_some();
     let (endpoint, ceiling, voting) = (options.endpoint, options.ceiling, !options.recipient);
     let founding = AuthorityParameters { member, trust_domain, endpoint, ceiling, voting, roots_pem, passphrase };
-    let (authority, row) = found(founding, &folder, overwrite.force)?;
+    let (authority, row) = create_member_keys(founding, &folder, overwrite.force)?;
     let view = InitView {
         member: member.to_string(),
         trust_domain: row.trust_domain.to_string(),

@@ -13,7 +13,7 @@ use rustls_pki_types::pem::PemObject as _;
 use super::certificates::authorities;
 use super::folder::FolderOptions;
 use super::local_node::LocalNode;
-use super::revocations::asked;
+use super::revocations::call_context;
 use crate::connection::session::Session;
 
 #[derive(Debug, Clone, Args)]
@@ -69,8 +69,9 @@ async fn fetch(session: &Session<'_>, folder: &FolderOptions) -> Result<(Node, V
     for (_, pem) in authorities(&folder.path())? {
         let Ok(root) = CertificateDer::from_pem_slice(pem.as_bytes()) else { continue };
         let Some(issuer) = IssuerId::of_certificate(&root) else { continue };
-        let file =
-            RevocationListInfo::file(&node, folder.member, issuer).await.map_err(|error| asked().refused(error))?;
+        let file = RevocationListInfo::file(&node, folder.member, issuer)
+            .await
+            .map_err(|error| call_context().refused(error))?;
         let verify =
             |pem: String| RevocationList::verify(&CrlFile::parse(pem.as_bytes())?, folder.member, &[root.to_vec()]);
         let list = file.map(verify).transpose();

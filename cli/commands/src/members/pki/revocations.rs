@@ -11,7 +11,7 @@ use crate::input::time_argument;
 
 pub(super) async fn run(session: &mut Session<'_>) -> Result<(), Failure> {
     let node = Box::pin(session.node()).await?;
-    let status = RevocationStatus::get(&node).await.map_err(|error| asked().refused(error))?;
+    let status = RevocationStatus::get(&node).await.map_err(|error| call_context().refused(error))?;
     session.output.show(&status, |style| {
         let mut page = Page::new(style);
         page.heading("Partners");
@@ -26,7 +26,7 @@ pub(super) async fn run(session: &mut Session<'_>) -> Result<(), Failure> {
     Ok(())
 }
 
-pub(super) fn asked() -> CallContext {
+pub(super) fn call_context() -> CallContext {
     CallContext::about("revocation lists", "comity pki revocations")
 }
 

@@ -11,7 +11,7 @@ use comity_identity::revocation::{CrlFile, folder};
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 
-use super::revocations::{asked, lists_table};
+use super::revocations::{call_context, lists_table};
 use crate::connection::session::Session;
 
 #[derive(Debug, Clone, Args)]
@@ -52,7 +52,7 @@ pub(super) async fn submit(
 ) -> Result<SubmittedRevocationList, Failure> {
     SubmittedRevocationList::submit(node, list, allow_removals).await.map_err(|error| {
         let Some(invalid) = error.refusal().and_then(|refusal| refusal.fields.first()) else {
-            return asked().refused(error);
+            return call_context().refused(error);
         };
         let (exit, next) = match invalid.problem.code {
             Some(FieldProblem::Required) => (

@@ -6,7 +6,7 @@ use comity_client::wire::text_or_empty;
 use comity_core::MemberId;
 use comity_core::official::gaps::{GapKind, Remedy};
 
-use super::incomplete::quoted;
+use super::incomplete::shell_quote;
 
 /// How many gaps one suggested command names. A command of Windows has at most 8,191 characters.
 const NAMED_MAX: usize = 250;
@@ -58,7 +58,7 @@ pub(super) fn next(gap: &Gap, step: GapStep) -> String {
             let others = Vec::from_iter(gap.members.iter().map(MemberId::as_str));
             format!("{} decides: ask it, or  {dismiss}", others.join(", "))
         }
-        (GapStep::End, _) => format!("comity measure end {entry} --all --ended {}", quoted(&since)),
+        (GapStep::End, _) => format!("comity measure end {entry} --all --ended {}", shell_quote(&since)),
         (GapStep::EndChosen, Some(GapKind::ChangedAtSource)) => {
             format!("end the measures that no longer stand:  comity measure list {entry}, or  {dismiss}")
         }
@@ -84,7 +84,7 @@ pub(super) fn next(gap: &Gap, step: GapStep) -> String {
         }
         (GapStep::Rewrite, _) => format!("amend the entry in the console, or if the detail stands  {dismiss}"),
         (GapStep::Merge, Some(GapKind::IgnoredMatch)) => {
-            let pair = Vec::from_iter(gap.records.iter().take(2).map(|record| quoted(&record.to_string())));
+            let pair = Vec::from_iter(gap.records.iter().take(2).map(|record| shell_quote(&record.to_string())));
             let merge = merge.map(|merge| format!(", or if the two entries are one subject  {merge}"));
             format!("comity match different {} --reason TEXT{}", pair.join(" "), merge.unwrap_or_default())
         }

@@ -53,7 +53,7 @@ pub(super) async fn judge(options: JudgeOptions, reopen: bool, session: &mut Ses
     })
 }
 
-pub(super) async fn dismissed(selection: &Selection, session: &mut Session<'_>) -> Result<(), Failure> {
+pub(super) async fn list_dismissed(selection: &Selection, session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;
     let asked = CallContext::about("dismissed gaps", "comity node status");
     let mut found = GapJudgement::dismissed(&node).await.map_err(|error| asked.refused(error))?;

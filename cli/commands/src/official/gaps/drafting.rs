@@ -14,7 +14,7 @@ use super::incomplete;
 use super::options::{DraftOptions, FilterOptions};
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
-use crate::official::matching::undecided;
+use crate::official::matching::undecided_pairs;
 
 /// Each call drafts up to 1,000 proposals and 1,000 measures.
 const CALLS_MAX: usize = 100;
@@ -28,7 +28,7 @@ pub(super) async fn singly(
 ) -> Result<(), Failure> {
     let (node, filter) = (session.node_for_long().await?, filter.to_filter());
     session.output.working(WORKING);
-    let made = GapDrafts::create(&node, &filter, marking).await.map_err(|error| asked().refused(error))?;
+    let made = GapDrafts::create(&node, &filter, marking).await.map_err(|error| call_context().refused(error))?;
     let (view, options) = (DraftsView::of(&made), session.output.repeated_options().clone());
     session.output.show(&view, |style| view.each_in_full(style, &options))?;
     summarise(&made, &filter, (&GivenParts::default(), ""), session);
@@ -56,7 +56,7 @@ pub(super) async fn together(options: DraftOptions, session: &mut Session<'_>) -
     }
     let call = async || {
         let made = GapDrafts::create_together(&node, &filter, marking.as_ref(), &given, options.replace).await;
-        made.map_err(|error| asked().refused(error))
+        made.map_err(|error| call_context().refused(error))
     };
     session.output.working(WORKING);
     let (mut made, mut ended) = (call().await?, Ok(()));
@@ -89,7 +89,7 @@ pub(super) async fn together(options: DraftOptions, session: &mut Session<'_>) -
     }
     let is_proposal = |draft: &&GapDraft| matches!(draft.what, NewDraft::Proposal(_));
     if ended.is_ok() && made.drafts.iter().filter(is_proposal).count() > 1 {
-        let undecided = undecided(&node).await?.all().len();
+        let undecided = undecided_pairs(&node).await?.all().len();
         if undecided > 0 {
             session.output.note(&format!(
                 "undecided: whether {} may be one subject, which may now have two drafts: comity match review",
@@ -144,7 +144,7 @@ async fn note_skipped(node: &Node, filter: &GapFilter, made: &GapDrafts, session
     }
 }
 
-fn asked() -> CallContext {
+fn call_context() -> CallContext {
     CallContext::about("drafts", "comity gaps")
 }
 

@@ -43,7 +43,7 @@ fn command(programme: Option<&String>, missing: MissingParts, filter: &GapFilter
         ("imposes", or(joined(&given.imposes), missing.imposes, "WHAT")),
     ];
     let options = options.into_iter().filter(|(_, value)| !value.is_empty());
-    let options: String = options.map(|(name, value)| format!(" --{name} {}", quoted(&value))).collect();
+    let options: String = options.map(|(name, value)| format!(" --{name} {}", shell_quote(&value))).collect();
     format!("comity gaps draft{options}{}", if given.overwrite { " --overwrite" } else { "" })
 }
 
@@ -52,7 +52,7 @@ fn joined(values: &[impl ToString]) -> String {
 }
 
 /// One word for a shell. A programme's code comes from a list, and may have any character.
-pub(super) fn quoted(value: &str) -> String {
+pub(super) fn shell_quote(value: &str) -> String {
     if value.chars().all(|c| c.is_ascii_alphanumeric() || "-_,.:".contains(c)) {
         return value.to_owned();
     }

@@ -107,7 +107,7 @@ fn read_file(file: &Path) -> Result<(Scope, Option<u64>), Failure> {
 }
 
 async fn preview(node: &Node, scope: Option<&Scope>) -> Result<ScopePreview, Failure> {
-    ScopeVersion::preview(node, scope).await.map_err(|error| asked().refused(error))
+    ScopeVersion::preview(node, scope).await.map_err(|error| call_context().refused(error))
 }
 
 fn show_preview(preview: &ScopePreview, is_of_file: bool, session: &mut Session<'_>) -> Result<(), Failure> {
@@ -193,16 +193,16 @@ pub(super) async fn exclude(record: SourceRecord, reason: String, session: &mut 
     apply(&node, &scope, version, session).await
 }
 
-fn asked() -> CallContext {
+fn call_context() -> CallContext {
     CallContext::about("scope", "comity gaps scope show")
 }
 
 async fn get(node: &Node, version: u64) -> Result<ScopeVersion, Failure> {
-    ScopeVersion::get(node, version).await.map_err(|error| asked().refused(error))
+    ScopeVersion::get(node, version).await.map_err(|error| call_context().refused(error))
 }
 
 async fn current(node: &Node) -> Result<(Scope, u64), Failure> {
-    ScopeVersion::to_change(node).await.map_err(|error| asked().refused(error))
+    ScopeVersion::to_change(node).await.map_err(|error| call_context().refused(error))
 }
 
 fn read(found: &ScopeVersion) -> Result<Scope, Failure> {
@@ -232,7 +232,7 @@ async fn show(version: u64, session: &mut Session<'_>) -> Result<(), Failure> {
 }
 
 async fn apply(node: &Node, scope: &Scope, replaces: u64, session: &mut Session<'_>) -> Result<(), Failure> {
-    let view = ScopeVersion::apply(node, scope, replaces).await.map_err(|error| asked().refused(error))?;
+    let view = ScopeVersion::apply(node, scope, replaces).await.map_err(|error| call_context().refused(error))?;
     session.output.show(&view, |_| {
         let (include, exclude) = (scope.include.len(), scope.exclude.len());
         let include = counted(include, "rule");
@@ -244,7 +244,7 @@ async fn apply(node: &Node, scope: &Scope, replaces: u64, session: &mut Session<
 
 async fn history(limit: Limit, session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;
-    let mut found = ScopeVersion::history(&node).await.map_err(|error| asked().refused(error))?;
+    let mut found = ScopeVersion::history(&node).await.map_err(|error| call_context().refused(error))?;
     let left_out = limit.cut(&mut found, session.output.format());
     let view = HistoryView { versions: found };
     session.output.show(&view, |style| {

@@ -23,20 +23,20 @@ pub(super) async fn candidates(node: &Node, options: &CandidateOptions) -> Resul
     Candidate::list(node, options.limit, options.all).await.map_err(|error| asked.refused(error))
 }
 
-pub(crate) async fn undecided(node: &Node) -> Result<UndecidedPairs, Failure> {
+pub(crate) async fn undecided_pairs(node: &Node) -> Result<UndecidedPairs, Failure> {
     UndecidedPairs::get(node)
         .await
         .map_err(|error| CallContext::about("candidates", "comity import lists").refused(error))
 }
 
 /// Why a decision was not stored.
-pub(super) fn refused(decision: &NewMatchDecision, error: CallError) -> Failure {
+pub(super) fn decision_failure(decision: &NewMatchDecision, error: CallError) -> Failure {
     // One of the records may not be on any list.
     CallContext::about(format!("{} and {}", decision.a, decision.b), "comity match list").refused(error)
 }
 
 /// The decisions in force, newest first.
-pub(super) async fn decided(node: &Node) -> Result<Vec<MatchDecision>, Failure> {
+pub(super) async fn decisions_in_force(node: &Node) -> Result<Vec<MatchDecision>, Failure> {
     let asked = CallContext::about("decisions", "comity node status");
     MatchDecision::all(node).await.map_err(|error| asked.refused(error))
 }

@@ -8,7 +8,7 @@ use comity_core::messages::reason::Reason;
 use comity_core::subjects::subject::{SourceRecord, Subject};
 use comity_offline::failure::Failure;
 
-use super::candidates::{CandidateOptions, candidates, decided, refused};
+use super::candidates::{CandidateOptions, candidates, decision_failure, decisions_in_force};
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 use crate::records::documents::side_by_side;
@@ -23,7 +23,7 @@ pub(super) async fn run(options: &CandidateOptions, session: &mut Session<'_>) -
     let (total, mut answered) = (found.len(), 0);
     for (i, candidate) in found.into_iter().enumerate() {
         if answered > 0
-            && let Some(what) = settled(&node, &candidate).await?
+            && let Some(what) = implied_decision(&node, &candidate).await?
         {
             let Candidate { a, b, .. } = candidate;
             session.output.note(&format!("{} of {total}: {a} and {b} are {what}, by the decisions so far", i + 1));
@@ -48,9 +48,9 @@ pub(super) async fn run(options: &CandidateOptions, session: &mut Session<'_>) -
         match MatchDecision::decide(&node, &decision).await {
             Ok(_) => answered += 1,
             Err(error) if error.reason() == Some(Reason::Contradicts) => {
-                session.output.note(&format!("not stored: {}", refused(&decision, error)));
+                session.output.note(&format!("not stored: {}", decision_failure(&decision, error)));
             }
-            Err(error) => return Err(refused(&decision, error)),
+            Err(error) => return Err(decision_failure(&decision, error)),
         }
     }
     session.output.note(&format!("{answered} of {total} decided\nnext:  comity gaps"));
@@ -58,7 +58,7 @@ pub(super) async fn run(options: &CandidateOptions, session: &mut Session<'_>) -
 }
 
 /// What follows for a pair from the decisions on other records of its subjects, if anything does.
-async fn settled(node: &Node, candidate: &Candidate) -> Result<Option<&'static str>, Failure> {
+async fn implied_decision(node: &Node, candidate: &Candidate) -> Result<Option<&'static str>, Failure> {
     let subject_of = async |record: &SourceRecord| {
         let asked = CallContext::about(record.to_string(), format!("comity match show {record}"));
         MatchedSubject::get(node, record).await.map_err(|error| asked.refused(error))
@@ -70,7 +70,7 @@ async fn settled(node: &Node, candidate: &Candidate) -> Result<Option<&'static s
     }
     let other = subject_of(&candidate.b).await?;
     let is_between = |a: &SourceRecord, b: &SourceRecord| has(&one, a) && has(&other, b);
-    let decisions = decided(node).await?;
+    let decisions = decisions_in_force(node).await?;
     let are_apart = decisions.iter().any(|it| !it.is_same && (is_between(&it.a, &it.b) || is_between(&it.b, &it.a)));
     Ok(are_apart.then_some("two subjects"))
 }

@@ -15,7 +15,7 @@ use comity_system::file::read_bounded;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 
-use super::candidates::decided;
+use super::candidates::decisions_in_force;
 use super::shown::{self, Confirmation};
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
@@ -53,7 +53,7 @@ struct DecisionsFile {
 pub(super) async fn export(session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;
     let (scope, _) = own_scope(&node).await?;
-    let decisions = decided(&node).await?;
+    let decisions = decisions_in_force(&node).await?;
     let pairs = |is_same: bool| {
         let decisions = decisions.iter().rev().filter(|it| it.is_same == is_same);
         decisions.map(|it| [it.a.to_string(), it.b.to_string()]).collect()
@@ -156,7 +156,7 @@ pub(super) async fn import(options: &ImportOptions, session: &mut Session<'_>) -
     let count_new = |view: &ImportView| new_rules.len() + shown::new(&view.pairs).count();
     if confirmation.needs_answer(count_new(&view)) && confirmation.is_given(&view.code, &as_table(&view), session)? {
         if !new_rules.is_empty() {
-            ScopeVersion::apply(&node, &scope, version).await.map_err(|error| asked().refused(error))?;
+            ScopeVersion::apply(&node, &scope, version).await.map_err(|error| call_context().refused(error))?;
         }
         shown::store(&node, &mut view.pairs, &confirmation.reason).await?;
         view.is_stored = true;
@@ -251,19 +251,19 @@ impl ImportView {
     }
 }
 
-fn asked() -> CallContext {
+fn call_context() -> CallContext {
     CallContext::about("scope", "comity gaps scope show")
 }
 
 /// The rules in force, and the version of the scope. A rule about a reused record id is left out: stored again, it would apply to the id's
 /// new subject.
 async fn own_scope(node: &Node) -> Result<(Scope, u64), Failure> {
-    ScopeVersion::to_change(node).await.map_err(|error| asked().refused(error))
+    ScopeVersion::to_change(node).await.map_err(|error| call_context().refused(error))
 }
 
 /// Says how many subjects a new scope adds and removes, and warns of rules that are too broad.
 async fn report_change(node: &Node, scope: &Scope, session: &mut Session<'_>) -> Result<(), Failure> {
-    let preview = ScopeVersion::preview(node, Some(scope)).await.map_err(|error| asked().refused(error))?;
+    let preview = ScopeVersion::preview(node, Some(scope)).await.map_err(|error| call_context().refused(error))?;
     let added = comity_core::counted(preview.added, "subject");
     session.output.note(&format!("the new rules add {added} to your scope, and remove {}", preview.removed));
     for rule in preview.rules.iter().filter(|rule| rule.is_too_broad) {

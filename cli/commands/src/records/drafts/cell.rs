@@ -18,12 +18,12 @@ pub(super) fn fits(text: &str) -> bool {
 }
 
 /// Puts an apostrophe before a text that a spreadsheet would read from CSV as a formula, a number or a date.
-pub(super) fn guarded(text: &str) -> String {
+pub(super) fn escape_formula(text: &str) -> String {
     if needs_guard(text) { format!("'{text}") } else { csv::guarded(text) }
 }
 
-pub(super) fn unguarded(cell: &str) -> &str {
-    let was_guarded = |text: &&str| begins_with_digit(text) || guarded(text) != *text;
+pub(super) fn unescape_formula(cell: &str) -> &str {
+    let was_guarded = |text: &&str| begins_with_digit(text) || escape_formula(text) != *text;
     cell.strip_prefix('\'').filter(was_guarded).unwrap_or(cell)
 }
 
@@ -46,7 +46,7 @@ pub(super) fn is_unedited(exported: &str, cell: &str) -> bool {
         let is_saved_as = |(old, new): (char, char)| old == new || (!old.is_ascii() && is_substitute(new));
         exported.chars().count() == cell.chars().count() && exported.chars().zip(cell.chars()).all(is_saved_as)
     };
-    is_same(cell) || is_same(unguarded(cell))
+    is_same(cell) || is_same(unescape_formula(cell))
 }
 
 fn is_substitute(c: char) -> bool {

@@ -128,7 +128,7 @@ pub(super) fn rows(
         links.iter().for_each(|link| link.add_to(&mut linked.subject, None));
         // A link alone can come before the case.
         let has_case = statement.is_some() || !involvement.is_empty();
-        Row::of(draft, if has_case { completed(&linked, statement, involvement) } else { Ok(linked) })
+        Row::of(draft, if has_case { complete_proposal(&linked, statement, involvement) } else { Ok(linked) })
     };
     let rows = drafts.iter().map(row).collect();
     (rows, usual.filter(|usual| Some(usual) != new.as_ref()))
@@ -140,7 +140,7 @@ fn read_text(file: &Path) -> Result<String, Failure> {
 }
 
 /// A proposal that can be tabled.
-pub(super) fn completed(
+pub(super) fn complete_proposal(
     before: &Proposal,
     statement: Option<&str>,
     involvement: &[Involvement],

@@ -4,7 +4,7 @@ use comity_client::answer::Draft;
 use comity_core::{RecordId, VersionId, sha256};
 use comity_import::Grid;
 
-use super::cell::unguarded;
+use super::cell::unescape_formula;
 use super::columns::{COLUMNS, ID, MARKING};
 use super::fields::Fields;
 
@@ -37,7 +37,7 @@ impl<'a> CellDigests<'a> {
     /// Whether a column had this text when it was exported.
     pub(super) fn had_text(&self, column: &str, text: &str) -> bool {
         let has = |digest: String| self.cell.as_bytes().chunks(DIGEST_CHARS).any(|it| it == digest.as_bytes());
-        has(self.digest(column, text)) || has(self.digest(column, unguarded(text)))
+        has(self.digest(column, text)) || has(self.digest(column, unescape_formula(text)))
     }
 
     fn digest(&self, column: &str, text: &str) -> String {

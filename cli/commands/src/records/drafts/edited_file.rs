@@ -10,7 +10,7 @@ use comity_core::{RecordId, RecordKind, VersionId};
 use comity_import::{DayOrder, Grid, GridRow, Hints, Unclear};
 use comity_offline::failure::Failure;
 
-use super::cell::unguarded;
+use super::cell::unescape_formula;
 use super::columns::{COLUMNS, Column, DIGESTS, EXPORT, ID, MARKING, MARKING_HEADING, Shape, VERSION, name_of};
 use super::digests::CellDigests;
 use super::fields::Fields;
@@ -116,7 +116,7 @@ impl EditedFile {
     }
 
     fn compare_row(&self, row: &GridRow, draft: &Draft) -> Row {
-        let version = unguarded(self.cell(row, VERSION).unwrap_or_default()).parse::<VersionId>().ok();
+        let version = unescape_formula(self.cell(row, VERSION).unwrap_or_default()).parse::<VersionId>().ok();
         let earlier = version.filter(|version| *version != draft.version);
         let digests = earlier.and_then(|version| CellDigests::read(draft.id, version, self.cell(row, DIGESTS)?));
         // The fields that have changed since the export, and those of them whose cells have not.

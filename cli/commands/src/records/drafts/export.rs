@@ -13,11 +13,11 @@ use comity_offline::page::one_line;
 use comity_system::file::{NewFile, PRIVATE};
 use serde::Serialize;
 
-use super::cell::{TOO_LONG, guarded};
+use super::cell::{TOO_LONG, escape_formula};
 use super::columns::{COLUMNS, DIGESTS, EXPORT, ID, MARKING_HEADING, VERSION};
 use super::digests::CellDigests;
 use super::fields::Fields;
-use super::selection::{self, Selection, Whose, refused};
+use super::selection::{self, Selection, Whose, drafts_failure};
 use crate::connection::session::Session;
 
 #[derive(Debug, Clone, Args)]
@@ -65,7 +65,7 @@ pub(super) async fn run(options: &ExportOptions, session: &mut Session<'_>) -> R
         return Err(Failure::new(Exit::Conflict, message));
     }
     let ids: Vec<RecordId> = selected.iter().map(|draft| draft.id).collect();
-    let (mut drafts, name) = Draft::export(&node, &ids).await.map_err(refused)?;
+    let (mut drafts, name) = Draft::export(&node, &ids).await.map_err(drafts_failure)?;
     selection::sort(&mut drafts);
     part.write_all(&bytes(&drafts, &name, format)?).map_err(Failure::unwritable(path))?;
     part.keep(path).map_err(Failure::unwritable(path))?;
@@ -120,7 +120,7 @@ pub(super) fn bytes(drafts: &[Draft], name: &str, format: FileFormat) -> Result<
         FileFormat::Csv => {
             let header = columns.into_iter().map(|(heading, _)| heading).collect();
             let line = |cells: Vec<String>| {
-                let cells: Vec<String> = cells.iter().map(|cell| guarded(cell)).collect();
+                let cells: Vec<String> = cells.iter().map(|cell| escape_formula(cell)).collect();
                 comity_core::text::csv::row(cells.iter().map(String::as_str), ',') + "\r\n"
             };
             // Excel reads a file as UTF-8 only if it begins with a byte order mark.

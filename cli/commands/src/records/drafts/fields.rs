@@ -61,7 +61,9 @@ impl Fields {
 
     /// The text of a column as it is exported.
     pub(super) fn cell(&self, column: &Column) -> String {
-        Some(self.text(column)).filter(|text| cell::fits(&cell::guarded(text))).unwrap_or_else(|| TOO_LONG.to_owned())
+        Some(self.text(column))
+            .filter(|text| cell::fits(&cell::escape_formula(text)))
+            .unwrap_or_else(|| TOO_LONG.to_owned())
     }
 
     /// Whether a cell says what the field does.
@@ -80,7 +82,7 @@ impl Fields {
         if exported == TOO_LONG || cell.contains(TOO_LONG) || !cell::fits(cell) {
             return Err("is too long for a cell, so a part may be missing: use comity proposal edit".to_owned());
         }
-        let (text, shape) = (cell::unguarded(cell), column.shape);
+        let (text, shape) = (cell::unescape_formula(cell), column.shape);
         let value = if matches!(shape, Shape::Lines | Shape::Items(_)) {
             Some(edited_lines(items(self.get(column)), text, shape)?.into())
         } else {

@@ -13,7 +13,7 @@ use super::edited_file::{EditedFile, is_export};
 use super::missing::MissingRows;
 use super::own_rows::{self, OwnRows};
 use super::saving::{self, SaveOptions};
-use super::selection::refused;
+use super::selection::drafts_failure;
 use crate::connection::session::Session;
 use crate::records::own_spreadsheet::{self, MapOptions};
 
@@ -55,7 +55,7 @@ pub(super) async fn run(options: ImportOptions, session: &mut Session<'_>) -> Re
     }
     let (ids, mut exported) = (file.ids(), BTreeMap::new());
     for name in file.exports() {
-        exported.extend(Draft::of_export(&node, name).await.map_err(refused)?.into_iter().map(|it| (it.id, it)));
+        exported.extend(Draft::of_export(&node, name).await.map_err(drafts_failure)?.into_iter().map(|it| (it.id, it)));
     }
     if exported.is_empty() {
         let problem =
@@ -70,7 +70,7 @@ pub(super) async fn run(options: ImportOptions, session: &mut Session<'_>) -> Re
     let mut drafts: Vec<Draft> = exported.into_values().collect();
     let missing = MissingRows::new(&drafts, &ids, options.withdraw_missing);
     if !others.is_empty() {
-        drafts.extend(Draft::list(&node, &others).await.map_err(refused)?);
+        drafts.extend(Draft::list(&node, &others).await.map_err(drafts_failure)?);
     }
     drafts.retain(|draft| ids.binary_search(&draft.id).is_ok());
     saving::save(&node, file.compare(&drafts), missing, options.save, session).await

@@ -7,7 +7,7 @@ use comity_offline::failure::Failure;
 use comity_offline::page::one_line;
 use serde::Serialize;
 
-use super::selection::refused;
+use super::selection::drafts_failure;
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct MissingRows {
@@ -38,7 +38,7 @@ impl MissingRows {
     /// Does nothing unless it was asked for. Stops at the first failure.
     pub(super) async fn withdraw(&mut self, node: &Node) -> Result<(), Failure> {
         for draft in self.drafts.iter_mut().filter(|_| self.is_to_withdraw) {
-            let change = Record::withdraw(node, draft.id, draft.version).await.map_err(refused)?;
+            let change = Record::withdraw(node, draft.id, draft.version).await.map_err(drafts_failure)?;
             draft.is_withdrawn = matches!(change, RecordChange::Done(_));
         }
         Ok(())

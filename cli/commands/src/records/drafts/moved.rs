@@ -38,8 +38,8 @@ pub(super) fn refuse_moved(rows: &mut [Row], drafts: &BTreeMap<RecordId, &Draft>
         };
         let cells: Vec<Values> = rows.iter().zip(&fields).map(values).collect();
         let as_exported: Vec<Values> = exported.iter().filter_map(|at| cells.get(*at).cloned()).collect();
-        let before_sorting = shifted(&as_exported).into_iter().filter_map(|at| exported.get(at).copied());
-        found.extend(shifted(&cells).into_iter().chain(before_sorting).map(|at| (at, column.name)));
+        let before_sorting = shifted_cells(&as_exported).into_iter().filter_map(|at| exported.get(at).copied());
+        found.extend(shifted_cells(&cells).into_iter().chain(before_sorting).map(|at| (at, column.name)));
     }
     refuse_personal(rows, drafts);
     for (at, row) in rows.iter_mut().enumerate().filter(|(_, row)| row.result != RowResult::Refused) {
@@ -54,7 +54,7 @@ pub(super) fn refuse_moved(rows: &mut [Row], drafts: &BTreeMap<RecordId, &Draft>
 
 /// The changed cells in runs of rows that each have the value of a neighbour. One value in all of them was filled down. A deleted or
 /// inserted cell moves the whole rest of its column, so a run that ends earlier needs more changes.
-fn shifted(cells: &[Values]) -> BTreeSet<usize> {
+fn shifted_cells(cells: &[Values]) -> BTreeSet<usize> {
     let new_value = |at: usize| cells.get(at).and_then(|(before, after)| after.as_deref().filter(|_| after != before));
     let mut found = BTreeSet::new();
     for (distance, is_up) in (1..=SHIFT_MAX_ROWS).flat_map(|distance| [(distance, true), (distance, false)]) {
@@ -134,7 +134,7 @@ mod tests {
             ("aabbc", "ddeec", "     "),
         ] {
             let value = |c: char| (c != '?').then(|| c.to_string().trim().to_owned());
-            let found = shifted(&before.chars().map(value).zip(after.chars().map(value)).collect::<Vec<_>>());
+            let found = shifted_cells(&before.chars().map(value).zip(after.chars().map(value)).collect::<Vec<_>>());
             let found: String = (0..before.len()).map(|at| if found.contains(&at) { 'x' } else { ' ' }).collect();
             assert_eq!(found, refused, "`{before}` to `{after}`");
         }

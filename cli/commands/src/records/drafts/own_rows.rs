@@ -11,7 +11,7 @@ use comity_offline::failure::Failure;
 use super::columns::{COLUMNS, MARKING};
 use super::moved::refuse_moved;
 use super::report::{Change, Row, RowResult};
-use super::selection::refused;
+use super::selection::drafts_failure;
 
 /// How the rows of one file are applied.
 pub(super) struct OwnRows<'a> {
@@ -24,7 +24,7 @@ impl OwnRows<'_> {
     pub(super) async fn rows(&self, node: &Node, new: Vec<NewDraft>) -> Result<Vec<Row>, Failure> {
         let create = |new: &NewDraft| DraftWrite::Create { key: new.key.clone(), proposal: new.proposal.clone() };
         let writes: Vec<DraftWrite> = new.iter().map(create).collect();
-        let checked = DraftWrite::check_all(node, &Vec::from_iter(&writes)).await.map_err(refused)?;
+        let checked = DraftWrite::check_all(node, &Vec::from_iter(&writes)).await.map_err(drafts_failure)?;
         let existing = |result: &DraftWritten| if let DraftWritten::Existing(id) = result { Some(*id) } else { None };
         let drafts =
             drafts(node, checked.iter().filter_map(existing).collect(), new.iter().any(needs_whole_draft)).await?;
@@ -84,10 +84,10 @@ async fn drafts(node: &Node, ids: Vec<RecordId>, is_whole: bool) -> Result<BTree
     let mut drafts = Vec::new();
     if is_whole {
         for id in ids {
-            drafts.push(Draft::whole(node, id).await.map_err(refused)?);
+            drafts.push(Draft::whole(node, id).await.map_err(drafts_failure)?);
         }
     } else if !ids.is_empty() {
-        drafts = Draft::list(node, &ids).await.map_err(refused)?;
+        drafts = Draft::list(node, &ids).await.map_err(drafts_failure)?;
     }
     Ok(drafts.into_iter().map(|draft| (draft.id, draft)).collect())
 }

@@ -13,7 +13,7 @@ use serde::Serialize;
 
 use super::missing::{MissingDraft, MissingRows};
 use super::report::{self, Row, RowResult};
-use super::selection::refused;
+use super::selection::drafts_failure;
 use crate::connection::session::Session;
 
 #[derive(Debug, Clone, Copy, Args)]
@@ -44,7 +44,7 @@ pub(super) async fn save(
     session: &mut Session<'_>,
 ) -> Result<(), Failure> {
     session.output.working("checking the drafts");
-    let checked = DraftWrite::check_all(node, &writes(&rows)).await.map_err(refused)?;
+    let checked = DraftWrite::check_all(node, &writes(&rows)).await.map_err(drafts_failure)?;
     note_results(&mut rows, checked);
     let (mut error, mut warned) = (None, Vec::new());
     if !options.dry_run && (options.skip_refused || count(&rows, RowResult::Refused) == 0) {
@@ -65,7 +65,7 @@ pub(super) async fn save(
         session
             .output
             .note(&format!("{stored} stored for certain; repeating the command stores the others, and none twice"));
-        return Err(refused(error));
+        return Err(drafts_failure(error));
     }
     session.output.note(&summary(&rows, stored));
     not_taken_over(&rows).chain(warned).for_each(|note| session.output.note(&note));

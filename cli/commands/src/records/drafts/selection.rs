@@ -71,7 +71,7 @@ impl Selection {
         ids.extend(self.file_of_ids.as_deref().map(read_ids).transpose()?.into_iter().flatten());
         check_count(ids.len(), "name fewer")?;
         let is_filter = ids.is_empty();
-        let mut drafts = Draft::list(node, &Vec::from_iter(ids.clone())).await.map_err(refused)?;
+        let mut drafts = Draft::list(node, &Vec::from_iter(ids.clone())).await.map_err(drafts_failure)?;
         for draft in &drafts {
             ids.remove(&draft.id);
         }
@@ -138,7 +138,7 @@ pub(super) fn check_count(count: usize, advice: &str) -> Result<(), Failure> {
 }
 
 /// The failure of a call for many drafts.
-pub(super) fn refused(error: CallError) -> Failure {
+pub(super) fn drafts_failure(error: CallError) -> Failure {
     CallContext::about("the drafts", "comity proposal list").refused(error)
 }
 

@@ -8,7 +8,7 @@ use serde_json::json;
 
 use super::cell::TOO_LONG;
 use super::columns::name_of;
-use super::complete::{self, completed};
+use super::complete::{self, complete_proposal};
 use super::edited_file::{EditedFile, is_export};
 use super::export::{FileFormat, bytes};
 use super::own_rows::OwnRows;
@@ -184,7 +184,7 @@ fn only_edited_cells_change_and_a_second_import_changes_nothing() {
 #[test]
 fn a_row_is_refused_only_if_a_field_that_it_edits_has_changed_since_the_export() {
     let (exported, mut drafts) = ([draft(1), draft(2)], [draft(1), draft(2)]);
-    drafts[0].proposal = completed(&drafts[0].proposal, Some("We agree."), &[Involvement::Uses]).unwrap();
+    drafts[0].proposal = complete_proposal(&drafts[0].proposal, Some("We agree."), &[Involvement::Uses]).unwrap();
     drafts[0].proposal.marking.releasable_to.clear();
     drafts[0].proposal.subject.birth_dates.clear();
     drafts[0].version = VersionId::new([9; 16]);
@@ -232,7 +232,7 @@ fn a_deleted_cell_refuses_the_rows_below_it_even_if_they_were_sorted_since() {
 #[test]
 fn a_corrected_row_keeps_what_its_sheet_cannot_say_and_lowers_no_marking() {
     let (mut stored, mut row) = (draft(1), draft(2).proposal);
-    stored.proposal = completed(&stored.proposal, Some("We agree."), &[Involvement::Uses]).unwrap();
+    stored.proposal = complete_proposal(&stored.proposal, Some("We agree."), &[Involvement::Uses]).unwrap();
     row.subject.identifiers[0].country = None;
     row.subject.names[2].quality = row.subject.names[1].quality;
     let fields = [Field::Name, Field::Aliases, Field::Passports, Field::Positions, Field::StatementOfCase];
@@ -308,13 +308,15 @@ fn a_file_without_ids_or_versions_or_with_too_many_rows_is_refused() {
 #[test]
 fn a_completed_draft_can_be_tabled_and_keeps_its_own_reasons() {
     let (before, involvement) = (Proposal { incidents: Vec::new(), ..draft(1).proposal }, [Involvement::Associated]);
-    assert!(completed(&before, Some("First."), &[]).unwrap_err().ends_with("add --involvement"));
-    assert!(completed(&before, None, &involvement).unwrap_err().ends_with("add --statement"));
-    let first = completed(&before, Some("First."), &involvement).unwrap();
-    let text = completed(&first, Some("Second."), &[]).unwrap().statement_of_case;
+    assert!(complete_proposal(&before, Some("First."), &[]).unwrap_err().ends_with("add --involvement"));
+    assert!(complete_proposal(&before, None, &involvement).unwrap_err().ends_with("add --statement"));
+    let first = complete_proposal(&before, Some("First."), &involvement).unwrap();
+    let text = complete_proposal(&first, Some("Second."), &[]).unwrap().statement_of_case;
     assert!(text.contains("Second.") && !text.contains("First.") && text.contains("twice"), "{text}");
     let by_hand = Proposal { statement_of_case: "He signed.".to_owned(), ..before };
-    assert!(completed(&by_hand, Some("First."), &involvement).unwrap().statement_of_case.contains("He signed."));
+    assert!(
+        complete_proposal(&by_hand, Some("First."), &involvement).unwrap().statement_of_case.contains("He signed.")
+    );
 }
 
 #[test]

@@ -9,10 +9,10 @@ use comity_offline::member_codes;
 use comity_offline::page::Page;
 use serde_json::json;
 
-use super::own::own;
+use super::own::fetch_own_evidence;
 use crate::approvals::approve::warnings::is_condition;
 use crate::connection::session::Session;
-use crate::records::asked;
+use crate::records::call_context;
 
 /// The options of `comity evidence conditions`.
 #[derive(Debug, Clone, Args)]
@@ -38,9 +38,9 @@ pub(super) async fn run(
     if let Some(change) = add.map(ConditionChange::Add).or(removal) {
         Record::change_conditions(&session.node().await?, id, change)
             .await
-            .map_err(|error| asked(id).refused(error))?;
+            .map_err(|error| call_context(id).refused(error))?;
     }
-    let (_, Record { mut cautions, all_shares, .. }) = own(session, id).await?;
+    let (_, Record { mut cautions, all_shares, .. }) = fetch_own_evidence(session, id).await?;
     cautions.retain(is_condition);
     session.output.show(&json!({ "conditions": cautions }), |style| {
         let mut page = Page::new(style);

@@ -9,7 +9,10 @@ use crate::connection::session::Session;
 use crate::records::{ensure_kind, get};
 
 /// Fetches one of this member's references. A partner's is refused.
-pub(super) async fn own(session: &mut Session<'_>, id: RecordId) -> Result<(Box<Evidence>, Record), Failure> {
+pub(super) async fn fetch_own_evidence(
+    session: &mut Session<'_>,
+    id: RecordId,
+) -> Result<(Box<Evidence>, Record), Failure> {
     ensure_kind(RecordKind::Evidence, id)?;
     let record = get(&session.node().await?, id).await?;
     match record.own_document() {

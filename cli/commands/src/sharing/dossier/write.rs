@@ -32,8 +32,8 @@ pub(super) async fn run(
     // It is created first, so that no export is recorded that has no place.
     let bag = NewBag::create(dir).map_err(Failure::error)?;
     let node = session.node_for_long().await?;
-    let approval = Approval::get(&node, id).await.map_err(|error| asked(id).refused(error))?;
-    let approval = approval.with_omissions(&node).await.map_err(|error| asked(id).refused(error))?;
+    let approval = Approval::get(&node, id).await.map_err(|error| call_context(id).refused(error))?;
+    let approval = approval.with_omissions(&node).await.map_err(|error| call_context(id).refused(error))?;
     let Some(details @ Details { action: Action::Record(RecordAction::Dossier(selection)), .. }) = &approval.details
     else {
         return Err(Failure::new(Exit::NotFound, format!("approval {id}: is not that of a dossier"))
@@ -65,7 +65,7 @@ pub(super) async fn run(
     Ok(())
 }
 
-fn asked(id: &ApprovalId) -> CallContext {
+fn call_context(id: &ApprovalId) -> CallContext {
     CallContext::about(format!("dossier {id}"), format!("comity approve show {id}"))
 }
 
@@ -75,9 +75,9 @@ fn not_written(id: &ApprovalId, error: NoList) -> Failure {
     };
     match error.reason() {
         Some(Reason::VersionChanged | Reason::ApprovalExpired) => {
-            asked(id).refused(error).next("ask again:  comity dossier make --help")
+            call_context(id).refused(error).next("ask again:  comity dossier make --help")
         }
-        _ => asked(id).refused(error),
+        _ => call_context(id).refused(error),
     }
 }
 

@@ -63,14 +63,14 @@ pub(super) async fn run(command: GroupCommand, session: &mut Session<'_>) -> Res
         GroupCommand::List => list(session, &node).await,
         GroupCommand::Set { group, members } => set(session, &node, &group, &members).await,
         GroupCommand::Delete { group } => {
-            PartyGroups::delete(&node, &group).await.map_err(|error| asked(&group).refused(error))?;
+            PartyGroups::delete(&node, &group).await.map_err(|error| call_context(&group).refused(error))?;
             let view = DeletedView { deleted: group };
             session.output.show(&view, |_| format!("{}  deleted: its members keep their policies", view.deleted))
         }
         GroupCommand::Extend { group, party } => {
             let approval = PartyGroups::extend_policy(&node, &group, &party).await;
-            let approval = approval.map_err(|error| asked(&group).refused(error))?;
-            approve::deferred(session, &node, approval, |_| false).await
+            let approval = approval.map_err(|error| call_context(&group).refused(error))?;
+            approve::report_pending(session, &node, approval, |_| false).await
         }
         GroupCommand::Decline { group, party } => decline(session, &node, &group, party).await,
     }
@@ -95,7 +95,7 @@ async fn list(session: &mut Session<'_>, node: &Node) -> Result<(), Failure> {
 
 async fn set(session: &mut Session<'_>, node: &Node, name: &GroupName, members: &[MemberId]) -> Result<(), Failure> {
     let before = all(node).await?.groups.into_iter().find(|group| group.name == *name);
-    let group = PartyGroups::set(node, name, members).await.map_err(|error| asked(name).refused(error))?;
+    let group = PartyGroups::set(node, name, members).await.map_err(|error| call_context(name).refused(error))?;
     session.output.show(&group, |_| match group.parties.as_slice() {
         [] => format!("{name}  stands for no active partner"),
         parties => format!("{name}  stands for {}", joined(parties, ", ")),
@@ -122,7 +122,8 @@ async fn decline(
         let group = all(node).await?.groups.into_iter().find(|group| group.name == *name);
         parties = group.ok_or_else(|| unknown(name))?.undecided;
     }
-    let group = PartyGroups::decline_policy(node, name, &parties).await.map_err(|error| asked(name).refused(error))?;
+    let group =
+        PartyGroups::decline_policy(node, name, &parties).await.map_err(|error| call_context(name).refused(error))?;
     session.output.show(&group, |_| format!("{name}  its policy is not applied to {}", joined(&parties, ", ")))?;
     note_undecided(session, &group);
     Ok(())
@@ -148,7 +149,7 @@ async fn all(node: &Node) -> Result<PartyGroups, Failure> {
     PartyGroups::get(node).await.map_err(|error| CallContext::about("groups", "comity node status").refused(error))
 }
 
-fn asked(name: &GroupName) -> CallContext {
+fn call_context(name: &GroupName) -> CallContext {
     CallContext::about(format!("group {name}"), LIST_COMMAND)
 }
 

@@ -32,7 +32,7 @@ pub(super) async fn apply(session: &mut Session<'_>, file: &str) -> Result<(), F
         let option = if error.code() == Some(StatusCode::Aborted) { "--document" } else { "--example" };
         CallContext::about("clearances", format!("comity policy people {option}")).refused(error)
     })?;
-    approve::deferred(session, &node, approval, |_| false).await
+    approve::report_pending(session, &node, approval, |_| false).await
 }
 
 pub(super) async fn show(session: &mut Session<'_>, as_document: bool) -> Result<(), Failure> {

@@ -60,7 +60,7 @@ pub(super) async fn run(options: PinsOptions, session: &mut Session<'_>) -> Resu
                 session.output.note(&format!("warning: no key is pinned for the role {role}, so nobody will have it"));
             }
         }
-        return approve::deferred(session, &node, approval, |_| false).await;
+        return approve::report_pending(session, &node, approval, |_| false).await;
     }
     let node = session.node().await?;
     let mut found = PinnedKeys::get(&node).await.map_err(|error| asked.refused(error))?;

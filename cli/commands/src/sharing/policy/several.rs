@@ -55,10 +55,10 @@ pub(super) async fn apply(session: &mut Session<'_>, parties: Vec<PartyOrGroup>,
     let request = PoliciesRequest { parties, text };
     let previews = preview(session, &request, file).await?;
     let node = session.node_for_long().await?;
-    let approval = request.send(&node).await.map_err(|error| asked(&request, file).refused(error))?;
+    let approval = request.send(&node).await.map_err(|error| call_context(&request, file).refused(error))?;
     let shown = page(&Style { colour: false, is_terminal: false }, &previews);
     session.output.note(shown.trim_end());
-    approve::deferred(session, &node, approval, |_| false).await
+    approve::report_pending(session, &node, approval, |_| false).await
 }
 
 async fn preview(session: &mut Session<'_>, request: &PoliciesRequest, file: &str) -> Result<PreviewsView, Failure> {
@@ -66,12 +66,12 @@ async fn preview(session: &mut Session<'_>, request: &PoliciesRequest, file: &st
     party_groups::expand_for_policy(session, &request.parties).await?;
     let node = session.node_for_long().await?;
     session.output.working("checking what each partner would see");
-    let refused = |error| asked(request, file).refused(error);
+    let refused = |error| call_context(request, file).refused(error);
     let (previews, cautions) = request.preview(&node).await.map_err(refused)?;
     Ok(PreviewsView { previews, cautions })
 }
 
-fn asked(request: &PoliciesRequest, file: &str) -> CallContext {
+fn call_context(request: &PoliciesRequest, file: &str) -> CallContext {
     let parties = as_argument(&request.parties);
     CallContext::about(format!("policy for {parties}"), format!("comity policy check --party {parties} {file}"))
 }

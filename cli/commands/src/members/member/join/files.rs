@@ -33,7 +33,7 @@ impl Folders {
             .next("repeat this with --keys DIR, a folder on a removable disk"));
         };
         let keys = keys_folder::of(keys, options.member);
-        if resolved(&keys).starts_with(resolved(&node)) {
+        if resolve_path(&keys).starts_with(resolve_path(&node)) {
             let message = format!("--keys: {} must not be in the node's folder, {}", keys.display(), node.display());
             return Err(Failure::usage(message).next("repeat this with another --keys or --dir"));
         }
@@ -47,7 +47,7 @@ impl Folders {
 }
 
 /// The absolute path, without links in the part that exists.
-fn resolved(path: &Path) -> PathBuf {
+fn resolve_path(path: &Path) -> PathBuf {
     let path = std::path::absolute(path).unwrap_or_else(|_| path.to_owned());
     let found =
         path.ancestors().find_map(|above| Some(above.canonicalize().ok()?.join(path.strip_prefix(above).ok()?)));

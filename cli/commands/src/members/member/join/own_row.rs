@@ -19,7 +19,7 @@ use crate::members::member::submit::COMMAND_FILE;
 use crate::members::pki::{self, AuthorityParameters, MEMBER_FILE};
 
 /// Reads the row in the folder of keys, or makes it and the keys. It is changed only if it fits the roster.
-pub(super) fn invited(
+pub(super) fn row_for_invitation(
     session: &mut Session<'_>,
     options: &JoinOptions,
     invitation: &Invitation,
@@ -115,7 +115,7 @@ fn create(session: &mut Session<'_>, options: &JoinOptions, folder: &Path) -> Re
         roots_pem: pki::read_roots(&options.root)?,
         passphrase: options.passphrase.for_new_keys(session, options.encrypt)?,
     };
-    pki::found(founding, folder, false).map(|(_, row)| row)
+    pki::create_member_keys(founding, folder, false).map(|(_, row)| row)
 }
 
 fn ask_for_ceiling(session: &mut Session<'_>) -> Result<Tier, Failure> {

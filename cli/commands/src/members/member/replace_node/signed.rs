@@ -57,7 +57,7 @@ impl SignedReplacementView {
             authority: made(replace.roots_pem.is_some()),
             decision_key: made(replace.decision_key.is_some()),
             endpoint: read_row(&folder.join(MEMBER_FILE))?.endpoint,
-            submitted: keys_folder::accepted(folder, invitation.list.state.roster())?.is_some(),
+            submitted: keys_folder::accepted_member_state(folder, invitation.list.state.roster())?.is_some(),
             incarnation: replace.incarnation,
         })
     }
