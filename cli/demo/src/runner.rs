@@ -94,7 +94,7 @@ impl CommandRunner {
             return Ok(answer);
         }
         Err(StepError::Exit {
-            command: shown(context, arguments),
+            command: command_text(context, arguments),
             found: answer.exit.code(),
             expected: exit.code(),
             err: answer.err,
@@ -110,7 +110,7 @@ impl CommandRunner {
         with_format.extend(["-o", "json"]);
         let answer = self.expect(Exit::Ok, context, &with_format).await?;
         serde_json::from_str(&answer.out)
-            .map_err(|_| StepError::Answer { command: shown(context, arguments), what: "JSON" })
+            .map_err(|_| StepError::Answer { command: command_text(context, arguments), what: "JSON" })
     }
 
     /// Runs one command that must succeed, and returns one text from its answer.
@@ -120,7 +120,7 @@ impl CommandRunner {
     pub async fn text(&self, context: &str, arguments: &[&str], pointer: &'static str) -> Result<String, StepError> {
         let answer = self.json(context, arguments).await?;
         let text = answer.pointer(pointer).and_then(Value::as_str).map(str::to_owned);
-        text.ok_or_else(|| StepError::Answer { command: shown(context, arguments), what: pointer })
+        text.ok_or_else(|| StepError::Answer { command: command_text(context, arguments), what: pointer })
     }
 
     /// Repeats one command until its answer is as wanted. For what the nodes do by themselves.
@@ -158,7 +158,7 @@ fn no_demonstration(_: DemoOptions, _: &mut Output) -> RunningDemo<'_> {
 }
 
 /// The command as a person would type it.
-pub fn shown(context: &str, arguments: &[&str]) -> String {
+pub fn command_text(context: &str, arguments: &[&str]) -> String {
     format!("comity --context {context} {}", arguments.join(" "))
 }
 

@@ -118,8 +118,15 @@ pub async fn run(federation: &mut Federation, printer: &mut StepPrinter<'_>) -> 
     let policy_path = policy_file.display().to_string();
     let fr_policy = people("FR", Role::Policy, "legal-1")?;
     let apply = ["policy", "apply", "--party", "DE", &policy_path];
-    approved(&runner, printer, &fr_policy, &apply, &fr_approver, "legal-1 wrote the policy for DE, desk-2 approved it")
-        .await?;
+    request_and_approve(
+        &runner,
+        printer,
+        &fr_policy,
+        &apply,
+        &fr_approver,
+        "legal-1 wrote the policy for DE, desk-2 approved it",
+    )
+    .await?;
 
     printer.step("France shares it only with Germany");
     let share = ["proposal", "share", &proposal, "--with", "DE"];
@@ -160,7 +167,7 @@ pub async fn run(federation: &mut Federation, printer: &mut StepPrinter<'_>) -> 
 
     printer.step("France tables the public part for decision by all members");
     let table = ["proposal", "table", &proposal];
-    approved(
+    request_and_approve(
         &runner,
         printer,
         &fr_operator,
@@ -179,7 +186,7 @@ pub async fn run(federation: &mut Federation, printer: &mut StepPrinter<'_>) -> 
         let approver = people(member, Role::Approver, "desk-2")?;
         runner.until("the ballot at a member's node", &operator, &["ballot", "show", &ballot], |_| true).await?;
         let vote = ["ballot", "vote", &ballot, "yes", "--reason", "The case is made."];
-        approved(&runner, printer, &operator, &vote, &approver, &format!("{member} voted yes")).await?;
+        request_and_approve(&runner, printer, &operator, &vote, &approver, &format!("{member} voted yes")).await?;
         let now = runner.json(&operator, &["ballot", "show", &ballot]).await?;
         entry = now.pointer("/entry").and_then(Value::as_str).filter(|e| !e.is_empty()).map(str::to_owned).or(entry);
     }
@@ -221,7 +228,7 @@ fn text(value: &Value, pointer: &'static str) -> Result<String, StepError> {
 }
 
 /// One person asks, and another one approves.
-async fn approved(
+async fn request_and_approve(
     runner: &CommandRunner,
     printer: &mut StepPrinter<'_>,
     author: &str,
@@ -263,7 +270,7 @@ async fn tamper(
         format!("\"who\":\"spiffe://{domain}/operator/desk-1\""),
         format!("\"who\":\"spiffe://{domain}/operator/desk-9\""),
     );
-    let after = replaced(&before, from.as_bytes(), to.as_bytes())
+    let after = replace_bytes(&before, from.as_bytes(), to.as_bytes())
         .ok_or(StepError::Broken("the log's file holds no record to edit"))?;
     std::fs::write(&database, after).map_err(file_error(&database))?;
     start_again(federation, index).await?;
@@ -275,7 +282,8 @@ async fn tamper(
 
     federation.stop(index, Duration::from_secs(15)).await;
     let edited = std::fs::read(&database).map_err(file_error(&database))?;
-    let restored = replaced(&edited, to.as_bytes(), from.as_bytes()).ok_or(StepError::Broken("the edit is gone"))?;
+    let restored =
+        replace_bytes(&edited, to.as_bytes(), from.as_bytes()).ok_or(StepError::Broken("the edit is gone"))?;
     std::fs::write(&database, restored).map_err(file_error(&database))?;
     start_again(federation, index).await?;
     runner.expect(Exit::Ok, &auditor, &["audit", "verify"]).await?;
@@ -284,7 +292,7 @@ async fn tamper(
 }
 
 /// Replaces every occurrence by bytes of the same length. `None` if there is none.
-fn replaced(bytes: &[u8], from: &[u8], to: &[u8]) -> Option<Vec<u8>> {
+fn replace_bytes(bytes: &[u8], from: &[u8], to: &[u8]) -> Option<Vec<u8>> {
     let mut out = bytes.to_vec();
     let mut found = false;
     let mut at = 0;

@@ -92,7 +92,7 @@ impl Proxy {
         let mut lines = self.lines.clone();
         let open = lines.wait_for(|lines| lines.is_open(there) && lines.is_open(back)).await;
         // The kernel has already told the caller that it is connected. So data waits as long as the connection would have taken.
-        let round_trip = open.map(|lines| lines.delay(there) + lines.delay(back)).map_err(gone)?;
+        let round_trip = open.map(|lines| lines.delay(there) + lines.delay(back)).map_err(connection_closed)?;
         if !round_trip.is_zero() {
             sleep(round_trip).await;
         }
@@ -123,7 +123,7 @@ async fn broken_by_chance(lines: watch::Receiver<Lines>, mut random: SeededRando
     }
 }
 
-fn gone(_: watch::error::RecvError) -> io::Error {
+fn connection_closed(_: watch::error::RecvError) -> io::Error {
     io::ErrorKind::ConnectionAborted.into()
 }
 
@@ -213,7 +213,8 @@ impl Direction {
             }
             if !lines.borrow().is_open(self.way) {
                 // After a cut, the data is sent again.
-                let delay = lines.wait_for(|lines| lines.is_open(self.way)).await.map_err(gone)?.delay(self.way);
+                let delay =
+                    lines.wait_for(|lines| lines.is_open(self.way)).await.map_err(connection_closed)?.delay(self.way);
                 sleep(delay).await;
             }
             match piece.event {
