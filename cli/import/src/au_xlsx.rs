@@ -22,7 +22,7 @@ use comity_core::values::edtf::{DateRange, PartialDate};
 use self::columns::Columns;
 use self::shared_number::Alone;
 use crate::dates::{self, DayOrder, Evidence};
-use crate::element::{filled, stated};
+use crate::element::{non_blank, non_placeholder};
 use crate::error::ImportError;
 use crate::hints::Hints;
 use crate::input::Progress;
@@ -31,7 +31,7 @@ use crate::rows::UNCLOSED_QUOTE;
 use crate::sink::Sink;
 use crate::source::{Source, Spec};
 use crate::text::{record_number, word};
-use crate::tidy::shared;
+use crate::tidy::copy_shared_text;
 use crate::workbook::{self, Cell, Row, Sheet};
 use crate::{au_reference, script};
 
@@ -400,7 +400,7 @@ impl Reader<'_> {
         let mut dates = Vec::new();
         for cell in self.dated(BIRTH_DATE) {
             let (found, is_whole) = match (cell.is_number, cell.text()) {
-                (false, text) => match dates::saved(text, self.orders.birth_date) {
+                (false, text) => match dates::parse_saved_date(text, self.orders.birth_date) {
                     Some(day) => (vec![DateRange::single(day)], true),
                     None => written_dates::read(text),
                 },
@@ -425,7 +425,7 @@ impl Reader<'_> {
     fn unknown_columns(&mut self) {
         let mut found = HashSet::new();
         for (column, cell) in self.entry.rows.iter().flat_map(|row| &row.cells) {
-            let name = shared(&self.columns.name(*column));
+            let name = copy_shared_text(&self.columns.name(*column));
             let item = (name, cell.text().to_owned());
             if !COLUMNS.contains(&item.0.as_str()) && found.insert(item.clone()) {
                 self.unread.push(item);
@@ -437,7 +437,7 @@ impl Reader<'_> {
     fn distinct(&self, name: &str) -> Vec<Cell> {
         let mut cells: Vec<Cell> = Vec::new();
         for cell in self.entry.rows.iter().filter_map(|row| self.columns.cell(row, name)) {
-            let is_known = stated(cell.text()).is_some() && !cell.text().eq_ignore_ascii_case("na");
+            let is_known = non_placeholder(cell.text()).is_some() && !cell.text().eq_ignore_ascii_case("na");
             if is_known && !cells.iter().any(|known| known.text() == cell.text()) {
                 cells.push(cell.clone());
             }
@@ -455,7 +455,7 @@ impl Reader<'_> {
     }
 
     fn texts(&self, name: &str) -> Vec<String> {
-        self.distinct(name).iter().filter_map(|cell| filled(cell.text())).map(str::to_owned).collect()
+        self.distinct(name).iter().filter_map(|cell| non_blank(cell.text())).map(str::to_owned).collect()
     }
 
     fn texts_and_days(&mut self, name: &str) -> (Vec<String>, Vec<PartialDate>) {

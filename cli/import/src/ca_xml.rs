@@ -142,8 +142,9 @@ fn name(full: &str, kind: NameKind) -> Name {
 
 /// Reads `1965-07-15 OR 1969-09-28`. `None` if any part is not a date.
 fn birth_dates(text: &str) -> Option<Vec<DateRange>> {
-    let date =
-        |text: &str| dates::parse(text).or_else(|| dates::in_any_order(text, dates::saved).map(DateRange::single));
+    let date = |text: &str| {
+        dates::parse(text).or_else(|| dates::in_any_order(text, dates::parse_saved_date).map(DateRange::single))
+    };
     // The word in `circa 1965 or 1966` is about both.
     let (text, is_circa) = dates::strip_circa(text);
     let marked = |date| if is_circa { dates::approximate(date) } else { date };

@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 use std::cell::Cell;
 
-use crate::text::{is_invisible, received};
+use crate::text::{is_invisible, normalise_pasted};
 
 /// An XML element, or an object of another format in the same form. Names are local names.
 #[derive(Debug, Default)]
@@ -33,7 +33,7 @@ impl Element {
     pub(crate) fn push_attribute(&mut self, name: &str, value: &str) {
         self.attributes.push(Item {
             name: name.to_owned(),
-            value: received(value).into_owned(),
+            value: normalise_pasted(value).into_owned(),
             is_read: Cell::new(false),
         });
     }
@@ -43,7 +43,7 @@ impl Element {
     }
 
     pub(crate) fn push_text(&mut self, text: impl Into<String> + AsRef<str>) {
-        if let Cow::Owned(text) = received(text.as_ref()) {
+        if let Cow::Owned(text) = normalise_pasted(text.as_ref()) {
             self.text.push_str(&text);
         } else if self.text.is_empty() {
             self.text = text.into();
@@ -55,7 +55,7 @@ impl Element {
     /// The element after its last text. XML gives `&amp;quot;` in two pieces, so only the whole text shows the HTML entity.
     pub(crate) fn ended(mut self) -> Self {
         if self.text.contains('&') {
-            self.text = received(&self.text).into_owned();
+            self.text = normalise_pasted(&self.text).into_owned();
         }
         self
     }
@@ -64,7 +64,7 @@ impl Element {
     pub(crate) fn attribute(&self, name: &str) -> Option<&str> {
         let item = self.attributes.iter().find(|item| item.name == name)?;
         item.is_read.set(true);
-        stated(&item.value)
+        non_placeholder(&item.value)
     }
 
     /// Whether it has the attribute, even an empty one.
@@ -94,12 +94,12 @@ impl Element {
     /// Its own trimmed text. `None` if it [says nothing](stated).
     pub(crate) fn text(&self) -> Option<&str> {
         self.is_read.set(true);
-        stated(&self.text)
+        non_placeholder(&self.text)
     }
 
     /// Its own text, without marking it as read.
     pub(crate) fn peek(&self) -> Option<&str> {
-        stated(&self.text)
+        non_placeholder(&self.text)
     }
 
     /// Its own text, not trimmed, for a text that continues in the next element.
@@ -180,11 +180,11 @@ impl Element {
 
     fn collect_unread(&self, place: &str, found: &mut Vec<(String, String)>) {
         for item in self.attributes.iter().filter(|item| !item.is_read.get()) {
-            if let Some(text) = stated(&item.value) {
+            if let Some(text) = non_placeholder(&item.value) {
                 found.push((format!("{place}@{}", item.name), text.to_owned()));
             }
         }
-        if let Some(text) = stated(&self.text).filter(|_| !self.is_read.get()) {
+        if let Some(text) = non_placeholder(&self.text).filter(|_| !self.is_read.get()) {
             let place = place.strip_suffix('/').unwrap_or(place);
             found.push((if place.is_empty() { self.name.clone() } else { place.to_owned() }, text.to_owned()));
         }
@@ -195,17 +195,17 @@ impl Element {
 }
 
 /// Trims white space, no-break spaces and padding characters. `None` if nothing is left.
-pub(crate) fn filled(text: &str) -> Option<&str> {
+pub(crate) fn non_blank(text: &str) -> Option<&str> {
     let text = text.trim_matches(|c: char| c.is_whitespace() || c.is_control() || is_invisible(c, None));
     (!text.is_empty()).then_some(text)
 }
 
-/// Like [`filled`], and `None` for what lists write into a field that has no value: `-`, `(-)`, `n/a`. `Na` is a name, and `NA` a country.
-pub(crate) fn stated(text: &str) -> Option<&str> {
+/// Like [`non_blank`], and `None` for what lists write into a field that has no value: `-`, `(-)`, `n/a`. `Na` is a name, and `NA` a country.
+pub(crate) fn non_placeholder(text: &str) -> Option<&str> {
     let is_stroke = |c: char| c.is_whitespace() || matches!(c, '-' | '‐'..='―' | '−' | '_' | '/' | '.' | '?');
     let is_word =
         |text: &str| matches!(text, "na" | "-0-") || ["n/a", "n.a."].iter().any(|it| it.eq_ignore_ascii_case(text));
-    filled(text).filter(|text| {
+    non_blank(text).filter(|text| {
         let bare = text.strip_prefix(['(', '[']).and_then(|text| text.strip_suffix([')', ']'])).unwrap_or(text);
         !bare.chars().all(is_stroke) && !is_word(bare)
     })

@@ -10,7 +10,7 @@ use comity_core::official::designation::Designation;
 use comity_core::subjects::subject::{Name, NameKind, NameQuality, Programme, Subject, SubjectKind};
 use comity_core::values::edtf::PartialDate;
 
-use crate::element::{Element, stated};
+use crate::element::{Element, non_placeholder};
 use crate::error::ImportError;
 use crate::sink::{Sink, UnreadValues};
 use crate::source::{Source, Spec};
@@ -150,7 +150,7 @@ fn names(record: &Element, subject: &mut Subject) {
         let parts = ["firstName", "middleName", "lastName"].into_iter().filter_map(|part| alias.attribute(part));
         let parts = parts.collect::<Vec<_>>().join(" ");
         // The whole name repeats a dash that stands for a missing part.
-        let is_parts = |whole: &str| whole.split(' ').filter_map(stated).eq(parts.split(' '));
+        let is_parts = |whole: &str| whole.split(' ').filter_map(non_placeholder).eq(parts.split(' '));
         let full = alias.attribute("wholeName").filter(|whole| !is_parts(whole)).unwrap_or(&parts).to_owned();
         let remarks: Vec<&str> = alias.child_texts("remark").collect();
         let is_weak = alias.flag("strong") == Some(false) || remarks.iter().any(|remark| is_low_quality(remark));

@@ -18,7 +18,7 @@ use crate::json::Records;
 use crate::sink::Sink;
 use crate::source::{Source, Spec};
 use crate::text::record_number;
-use crate::tidy::shared;
+use crate::tidy::copy_shared_text;
 use crate::{dates, script};
 
 pub(crate) const SPEC: Spec = Spec {
@@ -74,7 +74,7 @@ fn designation(source: &Source<'_>, record: &Element, id: &str) -> (Designation,
     if let Some(surname) = record.child_text("Nom") {
         let given = of_type("PRENOM").filter_map(|value| value.child_text("Prenom"));
         let given: Vec<&str> = given.take(Subject::MAX_ITEMS + 1).collect();
-        let surname = shared(surname);
+        let surname = copy_shared_text(surname);
         let full = |given: &str| format!("{given} {surname}");
         let names = if given.is_empty() { vec![surname.clone()] } else { given.into_iter().map(full).collect() };
         for (at, full) in names.iter().enumerate() {
@@ -87,7 +87,8 @@ fn designation(source: &Source<'_>, record: &Element, id: &str) -> (Designation,
         for value in detail.children("Valeur") {
             read_detail(&mut designation, kind, value);
             // Unread values are noted with their type, and with the name or number that they are about.
-            let about = commented(kind, value).map_or_else(String::new, |own| format!("{}: ", shared(own)));
+            let about =
+                value_with_comment(kind, value).map_or_else(String::new, |own| format!("{}: ", copy_shared_text(own)));
             let said = value.unread().into_iter();
             unread.extend(said.map(|(place, text)| (format!("{kind}/{place}"), format!("{about}{text}"))));
             value.skip();
@@ -102,7 +103,7 @@ fn add_name(subject: &mut Subject, full: &str, (kind, quality): (NameKind, NameQ
 }
 
 /// The name or number in a detail, which the comment beside it is about.
-fn commented<'a>(kind: &str, value: &'a Element) -> Option<&'a str> {
+fn value_with_comment<'a>(kind: &str, value: &'a Element) -> Option<&'a str> {
     value.child_text(match kind {
         "ALIAS" => "Alias",
         "PASSEPORT" => "NumeroPasseport",
@@ -114,7 +115,7 @@ fn commented<'a>(kind: &str, value: &'a Element) -> Option<&'a str> {
 
 fn read_detail(designation: &mut Designation, kind: &str, value: &Element) {
     // The comment stays unread, so that it also goes into the notes.
-    let (own, comment) = (commented(kind, value), value.child("Commentaire").and_then(Element::peek));
+    let (own, comment) = (value_with_comment(kind, value), value.child("Commentaire").and_then(Element::peek));
     let subject = &mut designation.subject;
     let text = |name: &str| value.child_text(name).map(str::to_owned);
     match kind {

@@ -113,7 +113,7 @@ fn designation(
     let mut designation = Designation::new(record, subject);
     designation.listed_on = sanctions.iter().filter_map(|sanction| sanction.listed_on.or(sanction.from)).min();
     designation.amended_on = amended_on;
-    designation.delisted_on = ended(&sanctions, source.hints.today());
+    designation.delisted_on = end_date(&sanctions, source.hints.today());
     for sanction in sanctions {
         unread.extend(authority_note(&sanction).map(|told| ("Sanction".to_owned(), told)));
         if sanction.authority.is_none() && sanction.country.is_none() {
@@ -175,7 +175,7 @@ fn begins_later(sanction: &Sanction, today: Date) -> bool {
 }
 
 /// The day on which the last sanction ended, if all have ended.
-fn ended(sanctions: &[Sanction], today: Date) -> Option<PartialDate> {
+fn end_date(sanctions: &[Sanction], today: Date) -> Option<PartialDate> {
     let ends: Option<Vec<PartialDate>> = sanctions.iter().map(|sanction| past_end(sanction, today)).collect();
     ends?.into_iter().max()
 }

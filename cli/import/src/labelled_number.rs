@@ -2,7 +2,7 @@
 
 use comity_core::subjects::subject::{CountryCode, Identifier, Slug};
 
-use crate::element::filled;
+use crate::element::non_blank;
 use crate::label::Label;
 use crate::{countries, dates, numbered, run_together};
 
@@ -69,7 +69,7 @@ pub(crate) fn document_kind(label: &str) -> Option<Slug> {
 
 /// Splits a text with several numbers: `INN: 7704274402; OGRN: 1027700092661`, `190950894 (Belarus), 7704734000 (Russia)`.
 fn parts(text: &str) -> Vec<&str> {
-    let labelled: Vec<&str> = text.split([';', ',']).filter_map(filled).collect();
+    let labelled: Vec<&str> = text.split([';', ',']).filter_map(non_blank).collect();
     let are_labelled = labelled.len() > 1 && labelled.iter().all(|part| without_label(part).0.is_some());
     let mut parts = Vec::new();
     for mut rest in if are_labelled { labelled } else { vec![text] } {
@@ -110,7 +110,7 @@ fn is_end_of_part(text: &str) -> bool {
 fn without_country(text: &str) -> (&str, Option<CountryCode>) {
     let found = text.strip_suffix(')').and_then(|text| text.rsplit_once('(')).and_then(|(before, name)| {
         let country = countries::code(name.trim()).or_else(|| countries::of_people(name.trim()))?;
-        Some((filled(before)?, Some(country)))
+        Some((non_blank(before)?, Some(country)))
     });
     found.unwrap_or((text, None))
 }
@@ -125,7 +125,7 @@ fn names_register(label: &str) -> bool {
 
 /// Whether a text can be the value after a label. A bank's SWIFT code has no digits.
 fn is_value_of(label: &str, value: &str) -> bool {
-    digits(value) > 0 || (names_register(label) && filled(value).is_some())
+    digits(value) > 0 || (names_register(label) && non_blank(value).is_some())
 }
 
 /// Whether a text begins with words, a colon or a dash, and a value: `Russia License No. - 415`.
@@ -159,10 +159,10 @@ fn without_label(text: &str) -> (Option<String>, &str) {
             let is_label = label.chars().all(|c| c.is_alphabetic() || matches!(c, ' ' | '.' | '(' | ')' | '/' | ':'));
             (is_label && digits(value) >= DIGITS_BEHIND_WORDS).then_some((label, value))
         });
-    let label = found.and_then(|(label, _)| filled(label.trim_matches(['(', ')', ':', ' '])));
+    let label = found.and_then(|(label, _)| non_blank(label.trim_matches(['(', ')', ':', ' '])));
     match (found, label) {
-        (Some((_, value)), Some(label)) => (Some(label.to_owned()), filled(value).unwrap_or(value)),
-        (Some((_, value)), None) => (None, filled(value).unwrap_or(value)),
+        (Some((_, value)), Some(label)) => (Some(label.to_owned()), non_blank(value).unwrap_or(value)),
+        (Some((_, value)), None) => (None, non_blank(value).unwrap_or(value)),
         (None, _) => (None, text),
     }
 }

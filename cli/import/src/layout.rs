@@ -7,7 +7,7 @@ use std::collections::{BTreeSet, HashMap};
 use comity_core::values::edtf::PartialDate;
 
 use crate::dates::{self, DayOrder, Evidence};
-use crate::element::filled;
+use crate::element::non_blank;
 use crate::error::ImportError;
 use crate::hints::Hints;
 use crate::input::Input;
@@ -86,9 +86,9 @@ impl Layout {
             return Err(ImportError::Malformed { file, line: 1, record: None, problem });
         };
         let known: Vec<(String, &str)> =
-            expected.needed.iter().chain(expected.known).map(|name| (folded(name), *name)).collect();
+            expected.needed.iter().chain(expected.known).map(|name| (normalise_column_name(name), *name)).collect();
         let named = |cell: &String| {
-            let found = known.iter().find(|(folded, _)| *folded == self::folded(cell));
+            let found = known.iter().find(|(folded, _)| *folded == self::normalise_column_name(cell));
             found.map_or_else(|| cell.clone(), |(_, name)| (*name).to_owned())
         };
         let columns: Vec<String> = header.iter().map(named).collect();
@@ -213,18 +213,18 @@ pub(crate) fn columns_in(start: &[u8]) -> Option<Vec<String>> {
     let rows = SEPARATORS.into_iter().flat_map(|separator| first_rows(start, separator));
     // The header has more cells than the titles above it.
     let filled = |row: &Vec<String>| row.iter().filter(|cell| !cell.is_empty()).count();
-    let widest = rows.reduce(|widest, row| if filled(&row) > filled(&widest) { row } else { widest })?;
-    (filled(&widest) > 1).then(|| widest.into_iter().filter(|cell| !cell.is_empty()).collect())
+    let widest = rows.reduce(|widest, row| if non_blank(&row) > non_blank(&widest) { row } else { widest })?;
+    (non_blank(&widest) > 1).then(|| widest.into_iter().filter(|cell| !cell.is_empty()).collect())
 }
 
 /// Finds the header, which is the first row with these columns. Returns the separator, the number of rows up to and including the header,
 /// and the header.
 fn header(start: &[u8], needed: &[&str]) -> Option<(u8, usize, Vec<String>)> {
     let start = start.get(..START_BYTES).unwrap_or(start);
-    let needed: Vec<String> = needed.iter().map(|name| folded(name)).collect();
+    let needed: Vec<String> = needed.iter().map(|name| normalise_column_name(name)).collect();
     SEPARATORS.into_iter().find_map(|separator| {
         let (at, header) = first_rows(start, separator).enumerate().find(|(_, row)| {
-            let row: Vec<String> = row.iter().map(|cell| folded(cell)).collect();
+            let row: Vec<String> = row.iter().map(|cell| normalise_column_name(cell)).collect();
             needed.iter().all(|name| row.contains(name))
         })?;
         Some((separator, at + 1, header))
@@ -234,18 +234,18 @@ fn header(start: &[u8], needed: &[&str]) -> Option<(u8, usize, Vec<String>)> {
 fn first_rows(start: &[u8], separator: u8) -> impl Iterator<Item = Vec<String>> {
     let mut builder = csv::ReaderBuilder::new();
     builder.has_headers(false).flexible(true).delimiter(separator).terminator(csv::Terminator::Any(b'\n'));
-    let cell = |cell: &[u8]| filled(&String::from_utf8_lossy(cell)).unwrap_or_default().to_owned();
+    let cell = |cell: &[u8]| non_blank(&String::from_utf8_lossy(cell)).unwrap_or_default().to_owned();
     let rows = builder.from_reader(start).into_byte_records();
     rows.take(HEADER_MAX_ROWS).map_while(Result::ok).map(move |row| row.iter().map(cell).collect())
 }
 
 /// Whether a file's name for a column matches the format's name.
 pub(crate) fn is_column(known: &str, stated: &str) -> bool {
-    known == stated || folded(known) == folded(stated)
+    known == stated || normalise_column_name(known) == normalise_column_name(stated)
 }
 
 /// Normalises a column's name, so that `Name 6` equals `NAME_6`. A leading underscore is kept, because `_id` is not the common `id`.
-pub(crate) fn folded(name: &str) -> String {
+pub(crate) fn normalise_column_name(name: &str) -> String {
     let name = name.trim();
     let plain = name.chars().filter(|c| c.is_alphanumeric()).flat_map(char::to_lowercase);
     name.chars().take_while(|c| *c == '_').chain(plain).collect()

@@ -1,6 +1,6 @@
 //! Several values in one cell: `(1) Chaman (2) Spin Boldak`, `1) Mullah, 2) Maulavi`, `a) Germany b) Algeria`.
 
-use crate::element::stated;
+use crate::element::non_placeholder;
 
 /// Splits a cell with numbered values. Returns the whole text if it has no numbers. `(1)-(3) Algeria (4) Morocco` has four values.
 pub(crate) fn split(text: &str) -> Vec<&str> {
@@ -63,7 +63,7 @@ fn range(text: &str, from: u32) -> Option<(u32, &str)> {
 
 fn value(text: &str) -> Option<&str> {
     let text = text.trim_matches(|c: char| c.is_whitespace() || matches!(c, ',' | ';'));
-    stated(text).filter(|text| text.chars().any(char::is_alphanumeric))
+    non_placeholder(text).filter(|text| text.chars().any(char::is_alphanumeric))
 }
 
 #[cfg(test)]

@@ -67,14 +67,14 @@ fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>,
     while let Some(record) = document.next_element(PARTS)? {
         match record.name.as_str() {
             "DateOfIssue" => published = dates::point(&record),
-            "DistinctParty" => put(source, &document, &record, &references, sink)?,
+            "DistinctParty" => add_designation(source, &document, &record, &references, sink)?,
             _ => {}
         }
     }
     Ok(published)
 }
 
-fn put(
+fn add_designation(
     source: &Source<'_>,
     document: &Document,
     party: &Element,

@@ -133,7 +133,7 @@ impl Set {
                 None => Ok(None),
             };
         };
-        let mut profile = described(&self.main);
+        let mut profile = profile_of_main_row(&self.main);
         let mut remarks = self.main.text(11).map_or_else(String::new, |_| self.main.raw(11).into_owned());
         let mut lacks_continuation = remarks.chars().count() == REMARKS_MAX_CHARS;
         match &mut self.comments {
@@ -174,7 +174,7 @@ impl Set {
 }
 
 /// Reads a row of the main file, except its remarks.
-fn described(row: &Table) -> Profile {
+fn profile_of_main_row(row: &Table) -> Profile {
     let stated = row.text(2);
     let kind = stated.as_deref().map_or(Some(SubjectKind::Organization), ofac::kind);
     let mut profile = Profile::new(kind.unwrap_or(SubjectKind::Organization));

@@ -30,7 +30,7 @@ pub(crate) const SPEC: Spec = Spec {
 };
 
 fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>, ImportError> {
-    let listed = listed(source)?;
+    let listed = subject_ids(source)?;
     let mut document = Document::open(source.open_only()?)?;
     let mut published = None;
     while let Some(record) = document.next_element(&["entities"])? {
@@ -42,7 +42,7 @@ fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>,
             // Codes whose texts are in the records too.
             "referenceValues" | "featureTypes" => {}
             "entity" => match uid(&record) {
-                Some(uid) => put(source, &document, &record, uid, &listed, sink)?,
+                Some(uid) => add_designation(source, &document, &record, uid, &listed, sink)?,
                 None => sink.leave_out(record.line, None, "no id: expected a number".to_owned()),
             },
             other => sink.leave_out(record.line, None, format!("`{other}`: expected entity")),
@@ -52,7 +52,7 @@ fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>,
 }
 
 /// The subjects in the file. Links can also refer to subjects of OFAC's other list.
-fn listed(source: &Source<'_>) -> Result<HashSet<u64>, ImportError> {
+fn subject_ids(source: &Source<'_>) -> Result<HashSet<u64>, ImportError> {
     let mut document = Document::open(source.open_first_pass()?)?;
     let mut listed = HashSet::new();
     while let Some(record) = document.next_part(&["entities"], |_, _| false)? {
@@ -84,7 +84,7 @@ fn check_list(source: &Source<'_>, document: &Document, info: &Element) -> Resul
     Ok(())
 }
 
-fn put(
+fn add_designation(
     source: &Source<'_>,
     document: &Document,
     record: &Element,

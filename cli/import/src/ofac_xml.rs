@@ -25,7 +25,7 @@ pub(crate) const SPEC: Spec = Spec {
 };
 
 fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>, ImportError> {
-    let listed = listed(source)?;
+    let listed = index_subjects(source)?;
     let mut document = Document::open(source.open_only()?)?;
     let (mut published, mut expected, mut found) = (None, None, 0);
     while let Some(record) = document.next_element(&[])? {
@@ -56,7 +56,7 @@ fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>,
 }
 
 /// Links are names and can refer to later records, so the names are read first.
-fn listed(source: &Source<'_>) -> Result<SubjectsByName, ImportError> {
+fn index_subjects(source: &Source<'_>) -> Result<SubjectsByName, ImportError> {
     let mut document = Document::open(source.open_first_pass()?)?;
     let mut listed = SubjectsByName::default();
     while let Some(record) = document.next_part(&[], |_, part| matches!(part, "uid" | "lastName" | "firstName"))? {

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use crate::error::ImportError;
 use crate::input::{Input, MeteredReader};
-use crate::text::{received, unguarded};
+use crate::text::{normalise_pasted, unescape_formula};
 
 /// A longer row means that an unclosed quote has joined the rest of the file. The longest real row is below 64 KiB.
 const ROW_MAX_BYTES: u64 = 1024 * 1024;
@@ -171,13 +171,13 @@ impl Rows {
 
     /// A column's text, not trimmed.
     pub(crate) fn text(&self, column: usize) -> Cow<'_, str> {
-        unguarded(text_of(self.raw(column)))
+        unescape_formula(text_of(self.raw(column)))
     }
 
     /// The columns that are not empty, each with its position from 0. Most cells of a wide table are empty.
     pub(crate) fn texts(&self) -> impl Iterator<Item = (usize, Cow<'_, str>)> {
         let cells = self.record.iter().enumerate().filter(|(_, cell)| !cell.is_empty());
-        cells.map(|(at, cell)| (at, unguarded(text_of(cell))))
+        cells.map(|(at, cell)| (at, unescape_formula(text_of(cell))))
     }
 
     /// The raw bytes of all columns.
@@ -214,7 +214,7 @@ impl Rows {
 /// The input is UTF-8, and cells end at ASCII characters, so nothing is lost here.
 pub(crate) fn text_of(cell: &[u8]) -> Cow<'_, str> {
     match String::from_utf8_lossy(cell) {
-        Cow::Borrowed(text) => received(text),
+        Cow::Borrowed(text) => normalise_pasted(text),
         Cow::Owned(text) => Cow::Owned(text),
     }
 }

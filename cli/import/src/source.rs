@@ -103,9 +103,9 @@ impl Source<'_> {
     /// The error for a file in another format.
     pub(crate) fn other_format(&self, file: &Path, start: &[u8]) -> ImportError {
         if workbook::looks_like(start) {
-            return self.other_workbook(file).unwrap_or_else(|| self.refusal(file, None, described(start)));
+            return self.other_workbook(file).unwrap_or_else(|| self.refusal(file, None, describe_file_type(start)));
         }
-        self.refusal(file, self.other(start), described(start))
+        self.refusal(file, self.other(start), describe_file_type(start))
     }
 
     /// The error for a workbook, if it is the list of another format.
@@ -126,7 +126,7 @@ pub(crate) fn record_of(list: &str, id: &str) -> Option<SourceRecord> {
 }
 
 /// Describes a file that is not a list, so that the user recognises it.
-fn described(start: &[u8]) -> String {
+fn describe_file_type(start: &[u8]) -> String {
     const SHOWN: usize = 8;
     let text = start.trim_ascii_start();
     if text.is_empty() {

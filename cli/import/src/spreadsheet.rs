@@ -14,8 +14,8 @@ use comity_core::records::proposal::Proposal;
 use comity_core::subjects::subject::SubjectKind;
 
 use self::cells::{Cells, ReadColumn};
-pub use self::cells::{known, subject_kind};
-pub use self::correction::corrected;
+pub use self::cells::{subject_kind, unless_placeholder};
+pub use self::correction::apply_row;
 pub use self::field::{ColumnField, Field, header_key};
 pub use self::map::{Column, ColumnMap, InvalidMap, MAP_MAX_BYTES, parse_map};
 pub use self::problem::{CellProblem, SpreadsheetError};

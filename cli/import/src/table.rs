@@ -8,7 +8,7 @@ use std::path::Path;
 use comity_core::values::edtf::PartialDate;
 
 use crate::dates;
-use crate::element::{Element, filled};
+use crate::element::{Element, non_blank};
 use crate::error::ImportError;
 use crate::input::Input;
 use crate::layout::{ENDS, Layout, column_name};
@@ -29,7 +29,7 @@ impl<'a> Table<'a> {
         let rows = Rows::open(input, layout.separator).with_columns(layout.columns.len());
         let mut table = Self { rows, layout, above: Vec::new() };
         while table.above.len() < layout.rows_above && table.rows.advance()? {
-            let cells = table.rows.texts().map(|(_, cell)| filled(&cell).unwrap_or_default().to_owned()).collect();
+            let cells = table.rows.texts().map(|(_, cell)| non_blank(&cell).unwrap_or_default().to_owned()).collect();
             table.above.push(cells);
         }
         table.above.pop();
@@ -63,7 +63,7 @@ impl<'a> Table<'a> {
             let mut row = Element::new("row", line);
             let mut beyond = false;
             for (at, cell) in self.rows.texts() {
-                let Some(text) = filled(&cell).filter(|text| !ENDS.contains(text)) else { continue };
+                let Some(text) = non_blank(&cell).filter(|text| !ENDS.contains(text)) else { continue };
                 let Some(column) = self.layout.columns.get(at) else {
                     beyond = true;
                     continue;
@@ -77,7 +77,7 @@ impl<'a> Table<'a> {
                 let order = self.layout.dates.get(&at);
                 let text = if order.is_some() { record_number(text) } else { Cow::Borrowed(text) };
                 let is_birth = self.layout.births.contains(&column.as_str());
-                let read = if is_birth { dates::saved } else { dates::saved_of_list };
+                let read = if is_birth { dates::parse_saved_date } else { dates::saved_of_list };
                 let day = order.and_then(|order| self.since_1904(&text).or_else(|| read(&text, *order)));
                 match day {
                     Some(day) => child.push_text(day.to_string()),

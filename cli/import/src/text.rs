@@ -18,8 +18,8 @@ pub(crate) use self::decoding::DecodingReader;
 pub use self::decoding::NotText;
 pub use self::encoding::{Encoding, UnknownEncoding};
 pub(crate) use self::entities::without_entities;
-pub use self::unicode::{clean, code, is_invisible, restored, title, without_invisible, word};
-pub(crate) use self::unicode::{hyphened, make_clean, received};
+pub use self::unicode::{clean, code, is_invisible, repair_mojibake, title, without_invisible, word};
+pub(crate) use self::unicode::{hyphened, make_clean, normalise_pasted};
 
 /// The text of a whole file in UTF-8, or in UTF-16 with a byte order mark.
 ///
@@ -31,7 +31,7 @@ pub fn decode(bytes: &[u8]) -> Result<String, NotText> {
     let read = DecodingReader::new(bytes.get(mark_bytes..).unwrap_or_default(), encoding).read_to_string(&mut text);
     match read.err().as_ref().and_then(NotText::of) {
         Some(error) => Err(error),
-        None => Ok(text.split('\n').map(restored).collect::<Vec<_>>().join("\n")),
+        None => Ok(text.split('\n').map(repair_mojibake).collect::<Vec<_>>().join("\n")),
     }
 }
 
@@ -55,7 +55,7 @@ pub(crate) fn record_number(text: &str) -> Cow<'_, str> {
 
 /// Removes the quoting that stops a spreadsheet from reading a text as a number: `="000478882"`, `'000478882`. An
 /// apostrophe before a word is kept.
-pub(crate) fn unguarded(text: Cow<'_, str>) -> Cow<'_, str> {
+pub(crate) fn unescape_formula(text: Cow<'_, str>) -> Cow<'_, str> {
     let cell = text.trim();
     if !cell.starts_with(['=', '\'']) {
         return text;

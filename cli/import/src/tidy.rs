@@ -21,7 +21,7 @@ pub(crate) use self::false_papers::{calls_false, mark_false_papers};
 pub(crate) use self::noted_numbers::add_noted_numbers;
 pub(crate) use self::shared_codes::mark_shared_codes;
 use crate::checked_number;
-use crate::element::stated;
+use crate::element::non_placeholder;
 use crate::text::{make_clean, number_as_issued, title, without_entities};
 
 /// Cleans a designation. Returns the values that were too long for their fields, with their places, for the notes.
@@ -43,7 +43,7 @@ fn clean(text: &mut String, keeps_lines: bool) {
         *text = plain;
     }
     make_clean(text, keeps_lines);
-    if stated(text).is_none() {
+    if non_placeholder(text).is_none() {
         text.clear();
     }
 }
@@ -242,7 +242,7 @@ pub(crate) fn push_within<T>(items: &mut Vec<T>, make: impl FnOnce() -> T) {
 }
 
 /// Copies a text that many records may refer to. A long one is cut, but stays too long for its field.
-pub(crate) fn shared(text: &str) -> String {
+pub(crate) fn copy_shared_text(text: &str) -> String {
     text.chars().take(Subject::TEXT_MAX_CHARS + 1).collect()
 }
 

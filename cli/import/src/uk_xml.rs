@@ -8,7 +8,7 @@ mod rows;
 
 use comity_core::values::edtf::PartialDate;
 
-use self::record::put;
+use self::record::add_designation;
 use crate::error::ImportError;
 use crate::layout::has_columns;
 use crate::sink::Sink;
@@ -43,7 +43,7 @@ fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>,
         match record.name.as_str() {
             "DateGenerated" => published = record.text().and_then(dates::day_first),
             "Designation" => {
-                put(source, document.file(), &record, sink)?;
+                add_designation(source, document.file(), &record, sink)?;
             }
             other => sink.leave_out(record.line, None, format!("`{other}`: expected a Designation")),
         }

@@ -126,7 +126,7 @@ fn names(record: &Element, subject: &mut Subject) {
             _ => (NameKind::Alias, NameQuality::Strong),
         };
         for full in alias.child_text("ALIAS_NAME").into_iter().flat_map(|names| names.split(';')) {
-            if let Some(full) = crate::element::filled(full) {
+            if let Some(full) = crate::element::non_blank(full) {
                 push(full, kind, quality);
             }
         }

@@ -15,7 +15,7 @@ use comity_core::values::edtf::PartialDate;
 use jiff::civil::Date;
 
 use self::row::Entry;
-use crate::element::{Element, filled};
+use crate::element::{Element, non_blank};
 use crate::error::ImportError;
 use crate::layout::{Columns, Layout, has_columns};
 use crate::ofac::{self, SubjectsByName};
@@ -23,7 +23,7 @@ use crate::rows::text_of;
 use crate::sink::Sink;
 use crate::source::{Source, Spec};
 use crate::table::Table;
-use crate::text::{hyphened, record_number, unguarded};
+use crate::text::{hyphened, record_number, unescape_formula};
 
 pub(crate) const SPEC: Spec = Spec {
     name: "us-csl",
@@ -188,10 +188,10 @@ struct Names {
 
 impl Names {
     fn add(&mut self, number: &[u8], name: &[u8]) {
-        let uid = filled(&unguarded(text_of(number))).and_then(|uid| record_number(uid).parse().ok());
+        let uid = non_blank(&unescape_formula(text_of(number))).and_then(|uid| record_number(uid).parse().ok());
         // The rows of a subject are consecutive.
         if let Some(uid) = uid.filter(|uid| self.before != Some(*uid))
-            && let Some(name) = filled(&text_of(name))
+            && let Some(name) = non_blank(&text_of(name))
         {
             self.listed.add(name, uid);
         }

@@ -79,7 +79,7 @@ impl TypedCustomer {
             let customer = Customer { name, kind, birth_dates, countries, identifiers, ..Customer::default() };
             Party { customer, ..Party::default() }
         };
-        let id = id.as_deref().and_then(spreadsheet::known).map(str::to_owned);
+        let id = id.as_deref().and_then(spreadsheet::unless_placeholder).map(str::to_owned);
         CustomerRow { id, unread, parties: vec![party], ..CustomerRow::default() }
     }
 }

@@ -29,7 +29,7 @@ pub(super) fn find(text: &str) -> Vec<Identifier> {
 }
 
 fn passport(before: &[&str], after: &[&str]) -> Option<Identifier> {
-    let mut country = named(before.iter().rev().take(2).rev().copied());
+    let mut country = named_country(before.iter().rev().take(2).rev().copied());
     let mut series = None;
     for (at, word) in after.iter().take(8).enumerate() {
         let word = number(word);
@@ -38,10 +38,10 @@ fn passport(before: &[&str], after: &[&str]) -> Option<Identifier> {
         } else if is_number(word) {
             // `Passport 4067405 (Palestinian)`
             let next = after.get(at + 1).filter(|next| next.starts_with('('));
-            country = country.or_else(|| named(next.copied()));
+            country = country.or_else(|| named_country(next.copied()));
             let value = series.map_or_else(|| word.to_owned(), |series| format!("{series} {word}"));
             return Some(Identifier { kind: "passport".parse().ok()?, value, country, scheme: None });
-        } else if let Some(named) = named([word]) {
+        } else if let Some(named) = named_country([word]) {
             country = Some(named);
         } else if !is_label(word) {
             return None;
@@ -58,7 +58,7 @@ fn imo_number(after: &[&str]) -> Option<Identifier> {
 }
 
 /// The country that these words name together, or the last of them alone.
-fn named<'a>(words: impl IntoIterator<Item = &'a str>) -> Option<CountryCode> {
+fn named_country<'a>(words: impl IntoIterator<Item = &'a str>) -> Option<CountryCode> {
     let words: Vec<&str> = words.into_iter().map(bare).collect();
     of_people(&words.join(" ")).or_else(|| of_people(words.last()?))
 }

@@ -3,7 +3,7 @@
 use comity_core::subjects::subject::{Address, CountryCode};
 
 use crate::countries::{code, of_people};
-use crate::element::filled;
+use crate::element::non_blank;
 use crate::numbered;
 
 /// Prefixes that only mark an item as one of several.
@@ -28,11 +28,11 @@ pub(super) fn items(text: &str) -> Vec<&str> {
 }
 
 fn item(text: &str) -> Option<&str> {
-    let text = filled(text)?;
+    let text = non_blank(text)?;
     let text = text.split_at_checked(2).filter(|(letter, _)| letter.ends_with(')')).map_or(text, |(_, rest)| rest);
     let text = text.trim_matches([',', ' ']);
     let label = LABELS.iter().find(|l| text.get(..l.len()).is_some_and(|start| start.eq_ignore_ascii_case(l)));
-    filled(text.get(label.map_or(0, |label| label.len())..)?)
+    non_blank(text.get(label.map_or(0, |label| label.len())..)?)
 }
 
 /// The addresses in one item: one for each country if it names only countries, as `Japan, Russia` does.
@@ -53,7 +53,7 @@ pub(super) fn addresses(text: &str) -> Vec<Address> {
 /// Splits off the parts of an address that are certain: the country at the end, and a remark in brackets after it.
 fn address(text: &str) -> Option<Address> {
     let (place, remark) = match text.strip_suffix(')').and_then(|text| text.split_once('(')) {
-        Some((place, remark)) if !remark.contains('(') => (place.trim(), filled(remark)),
+        Some((place, remark)) if !remark.contains('(') => (place.trim(), non_blank(remark)),
         _ => (text, None),
     };
     let place = place.trim_end_matches(['.', ',', ' ']);
@@ -62,7 +62,7 @@ fn address(text: &str) -> Option<Address> {
     let rest = if country.is_some() { rest } else { place };
     // One or two words before the country are a town. A longer text may be anything.
     let is_town = !rest.contains(',') && !rest.contains(|c: char| c.is_ascii_digit());
-    let (city, street) = if is_town { (filled(rest), None) } else { (None, filled(rest)) };
+    let (city, street) = if is_town { (non_blank(rest), None) } else { (None, non_blank(rest)) };
     let address = Address {
         street: street.map(str::to_owned),
         city: city.map(str::to_owned),

@@ -2,7 +2,7 @@
 
 use comity_core::subjects::subject::{Name, NameKind, NameQuality, Slug};
 
-use crate::element::filled;
+use crate::element::non_blank;
 use crate::{languages, script};
 
 /// Legal forms, which a comma may separate from the name of an organisation.
@@ -110,7 +110,7 @@ fn parts(text: &str, is_person: bool) -> Vec<&str> {
         .into_iter()
         .filter_map(|part| {
             let part = part.trim_start();
-            filled(part.get(without_lead(part).unwrap_or(0)..)?)
+            non_blank(part.get(without_lead(part).unwrap_or(0)..)?)
         })
         .filter(|part| part.chars().any(char::is_alphanumeric))
         .collect()

@@ -38,7 +38,7 @@ pub(super) fn add(name: &Element, is_main: bool, subject: &mut Subject) {
     let (parts, titles) = parts(name);
     subject.positions.extend(titles.into_iter().map(str::to_owned));
     let values: Vec<&str> = parts.iter().map(|part| part.value).collect();
-    subject.names.push(written(&values, kind, quality, language));
+    subject.names.push(name_from_parts(&values, kind, quality, language));
 
     // Skip the other spellings of a name that is already too long for its field.
     if values.iter().map(|value| value.len() + 1).sum::<usize>() > NAME_MAX_BYTES {
@@ -61,7 +61,7 @@ pub(super) fn add(name: &Element, is_main: bool, subject: &mut Subject) {
             let texts: Vec<&str> =
                 texts.map(|(part, own)| own.get(at).or(own.first()).copied().unwrap_or(part.value)).collect();
             let kind = if kind == NameKind::Former { kind } else { NameKind::Alias };
-            subject.names.push(written(&texts, kind, quality, way.0.and_then(languages::code)));
+            subject.names.push(name_from_parts(&texts, kind, quality, way.0.and_then(languages::code)));
         }
     }
 }
@@ -72,7 +72,7 @@ pub(super) fn full(name: &Element) -> String {
     values.join(" ")
 }
 
-fn written(parts: &[&str], kind: NameKind, quality: NameQuality, language: Option<Slug>) -> Name {
+fn name_from_parts(parts: &[&str], kind: NameKind, quality: NameQuality, language: Option<Slug>) -> Name {
     let full = parts.join(" ");
     Name { script: script::of(&full), full, kind, quality, language }
 }

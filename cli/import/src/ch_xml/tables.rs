@@ -9,7 +9,7 @@ use crate::countries;
 use crate::element::Element;
 use crate::error::ImportError;
 use crate::source::Source;
-use crate::tidy::shared;
+use crate::tidy::copy_shared_text;
 use crate::xml::Document;
 
 /// The most spellings of one place that are kept.
@@ -36,10 +36,10 @@ pub(super) struct Place {
 impl Place {
     /// Reads a place, or the values beside a reference to one.
     pub(super) fn of(element: &Element) -> Self {
-        let text = |name| element.child_text(name).map(shared);
+        let text = |name| element.child_text(name).map(copy_shared_text);
         let country = element.child("country");
         let code = country.and_then(|country| country.attribute("iso-code")).and_then(|code| code.parse().ok());
-        let country_name = country.and_then(Element::text).map(shared);
+        let country_name = country.and_then(Element::text).map(copy_shared_text);
         let code = code.or_else(|| country_name.as_deref().and_then(countries::code));
         Self { location: text("location"), area: text("area"), country: code, country_name, more: Vec::new() }
     }
@@ -97,7 +97,7 @@ impl Tables {
 
     fn add_programme(&mut self, element: &Element) {
         let code = in_english(element, "program-key").unwrap_or_default();
-        let ordinance = shared(in_english(element, "program-name").unwrap_or(code));
+        let ordinance = copy_shared_text(in_english(element, "program-name").unwrap_or(code));
         let mut titles: HashMap<&str, &str> = HashMap::new();
         for set in element.children("sanctions-set") {
             let (Some(id), Some(title)) = (set.attribute("ssid"), set.text()) else { continue };
@@ -106,15 +106,17 @@ impl Tables {
             }
         }
         for (id, title) in titles {
-            let programme = Programme { authority: "CH-SECO".to_owned(), code: shared(code) };
-            self.sets.insert(id.to_owned(), Set { programme, title: shared(&format!("{ordinance}: {title}")) });
+            let programme = Programme { authority: "CH-SECO".to_owned(), code: copy_shared_text(code) };
+            self.sets
+                .insert(id.to_owned(), Set { programme, title: copy_shared_text(&format!("{ordinance}: {title}")) });
         }
     }
 
     fn add_place(&mut self, element: &Element) {
         let Some(id) = element.attribute("ssid") else { return };
         let mut place = Place::of(element);
-        let more = element.unread().into_iter().filter(|(at, _)| !at.contains('@')).map(|(_, text)| shared(&text));
+        let more =
+            element.unread().into_iter().filter(|(at, _)| !at.contains('@')).map(|(_, text)| copy_shared_text(&text));
         place.more = more.take(SPELLINGS_MAX).collect();
         self.places.insert(id.to_owned(), place);
     }
@@ -123,7 +125,7 @@ impl Tables {
         let identity = element.all_children().flat_map(|body| body.children("identity"));
         let main = identity.flat_map(|identity| identity.children("name")).next();
         if let (Some(id), Some(name)) = (element.attribute("ssid"), main) {
-            self.names.insert(id.to_owned(), shared(&names::full(name)));
+            self.names.insert(id.to_owned(), copy_shared_text(&names::full(name)));
         }
     }
 }

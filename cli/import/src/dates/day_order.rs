@@ -79,7 +79,7 @@ impl Evidence {
     pub(crate) fn add(&mut self, text: &str) {
         let text = without_time(text.trim());
         let Some((first, second, _)) = three_numbers(text) else {
-            if let Some(day) = settled(text) {
+            if let Some(day) = unambiguous_day(text) {
                 self.settled += 1;
                 self.has_late_day |= day > 12;
             }
@@ -138,7 +138,7 @@ impl Evidence {
 }
 
 /// The day of the month of `1961-02-07` or of a spreadsheet's number.
-fn settled(text: &str) -> Option<i8> {
+fn unambiguous_day(text: &str) -> Option<i8> {
     let date = match text.len() {
         5 => of_serial(text.parse().ok()?, false),
         10 => text.parse::<PartialDate>().ok(),

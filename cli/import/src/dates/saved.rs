@@ -8,7 +8,7 @@ use super::numbers::{is_serial, of_serial, three_numbers, without_time};
 use super::parts::{date, digits, is_of_this_calendar, plain, unambiguous_parts};
 
 /// A date of birth. It may have only a month and a year.
-pub(crate) fn saved(text: &str, order: DayOrder) -> Option<PartialDate> {
+pub(crate) fn parse_saved_date(text: &str, order: DayOrder) -> Option<PartialDate> {
     read(text, order, false)
 }
 
@@ -117,7 +117,7 @@ mod tests {
             ("7/2/1340", DayOrder::DayFirst, None),
             ("07/02/2504", DayOrder::DayFirst, None),
         ] {
-            assert_eq!(saved(text, order).map(|d| d.to_string()).as_deref(), expected, "{text}");
+            assert_eq!(parse_saved_date(text, order).map(|d| d.to_string()).as_deref(), expected, "{text}");
         }
         let listed = saved_of_list("3/26/26", DayOrder::DayFirst).map(|day| day.to_string());
         assert_eq!(listed.as_deref(), Some("2026-03-26"));

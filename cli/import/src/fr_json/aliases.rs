@@ -2,7 +2,7 @@
 
 use comity_core::subjects::subject::{NameKind, NameQuality};
 
-use crate::element::filled;
+use crate::element::non_blank;
 use crate::label::Label;
 
 #[rustfmt::skip]
@@ -19,9 +19,10 @@ const AROUND: &[&str] = &["alias", "pseudonyme", "de", "fiabilité", "a k a", "a
 pub(super) fn read<'a>(alias: &'a str, comment: &str) -> (&'a str, NameKind, NameQuality) {
     let bracketed = alias.strip_suffix([')', ']']).and_then(|text| text.rsplit_once(['(', '[']));
     // In `Reed (anciennement Vale)`, the word is about another name.
-    let own = bracketed.and_then(|(name, remark)| Some((filled(name)?, Label::new(remark)))).filter(|(_, remark)| {
-        (remark.says_any(WEAK) || remark.says_any(FORMER)) && remark.says_only(&[WEAK, FORMER, AROUND].concat())
-    });
+    let own =
+        bracketed.and_then(|(name, remark)| Some((non_blank(name)?, Label::new(remark)))).filter(|(_, remark)| {
+            (remark.says_any(WEAK) || remark.says_any(FORMER)) && remark.says_only(&[WEAK, FORMER, AROUND].concat())
+        });
     let comment = Label::of(alias, comment);
     let says = |terms: &[&str]| comment.says_any(terms) || own.as_ref().is_some_and(|(_, own)| own.says_any(terms));
     let kind = if says(FORMER) { NameKind::Former } else { NameKind::Alias };

@@ -2,13 +2,13 @@
 
 use comity_core::subjects::subject::SourceRecord;
 
-use crate::element::filled;
+use crate::element::non_blank;
 use crate::source::record_of;
 use crate::{eu_fsf, un_reference};
 
 /// The records that a field refers to, and whether it says nothing else. A number later in a sentence may be that of somebody else.
 pub(super) fn read(text: &str) -> (Vec<SourceRecord>, bool) {
-    let parts = text.split([',', ';', '/', '\n']).flat_map(|part| part.split(" et ")).filter_map(filled);
+    let parts = text.split([',', ';', '/', '\n']).flat_map(|part| part.split(" et ")).filter_map(non_blank);
     let mut records = Vec::new();
     for mut rest in parts {
         while !rest.is_empty() {

@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use super::converted::is_formula_error;
-use crate::element::filled;
+use crate::element::non_blank;
 use crate::error::ImportError;
-use crate::text::{received, unguarded, without_entities};
+use crate::text::{normalise_pasted, unescape_formula, without_entities};
 use crate::workbook::{Row, Unclear, UnreadCause};
 
 /// The header is within this many rows: people put titles above it.
@@ -117,8 +117,8 @@ impl GridRow {
 /// A cell's text in the form that it has whichever format it was saved in. Word breaks a line with a vertical tab.
 pub(super) fn as_read(text: &str) -> String {
     let text = without_entities(text);
-    let text = unguarded(received(&text));
-    filled(&text).unwrap_or_default().replace("\r\n", "\n").replace(['\r', '\x0B', '\x0C'], "\n")
+    let text = unescape_formula(normalise_pasted(&text));
+    non_blank(&text).unwrap_or_default().replace("\r\n", "\n").replace(['\r', '\x0B', '\x0C'], "\n")
 }
 
 /// The part of a file that has the table.

@@ -15,12 +15,12 @@ pub(super) fn of(start: &[u8], named: Option<Encoding>) -> Result<(Encoding, usi
     match (marked_encoding(start), named) {
         (Some(marked), _) => Ok(marked),
         (None, Some(named)) => Ok((named, 0)),
-        (None, None) => Ok((declared(start)?.unwrap_or(Encoding::UTF_8), 0)),
+        (None, None) => Ok((declared_encoding(start)?.unwrap_or(Encoding::UTF_8), 0)),
     }
 }
 
 /// A declaration that can be read here is not in UTF-16, whatever it says.
-fn declared(start: &[u8]) -> Result<Option<Encoding>, EncodingProblem> {
+fn declared_encoding(start: &[u8]) -> Result<Option<Encoding>, EncodingProblem> {
     let start = String::from_utf8_lossy(start.get(..DECLARATION_BYTES).unwrap_or(start));
     let declaration = start.strip_prefix("<?xml").and_then(|rest| rest.split("?>").next()).unwrap_or_default();
     let Some((_, value)) = declaration.split_once("encoding") else { return Ok(None) };

@@ -185,7 +185,7 @@ pub(super) fn identifier(text: &str, subject: SubjectKind) -> Option<FoundIdenti
             (kind, scheme, countries::by_code(label.country), rest)
         }
         None => {
-            let (label, rest) = unlisted(text)?;
+            let (label, rest) = split_unknown_label(text)?;
             ("other_id", Some(label.to_owned()), None, rest)
         }
     };
@@ -241,7 +241,7 @@ fn after<'a>(text: &'a str, label: &str) -> Option<&'a str> {
 }
 
 /// Reads an unknown label, as in `Pilot License Number PL0001`: a short text with a typical ending, and then one value.
-fn unlisted(text: &str) -> Option<(&str, &str)> {
+fn split_unknown_label(text: &str) -> Option<(&str, &str)> {
     const LABEL_MAX_BYTES: usize = 60;
     const VALUE_MAX_BYTES: usize = 80;
     let (at, end) = [" No. ", " Number ", " # "]

@@ -3,7 +3,7 @@
 use comity_core::subjects::subject::{Name, NameKind, NameQuality};
 
 use super::words::{Words, number};
-use crate::element::{Element, filled};
+use crate::element::{Element, non_blank};
 use crate::ofac;
 
 /// The names of an identity, each in every script that the list has it in.
@@ -40,7 +40,7 @@ fn full_name(documented: &Element, groups: &[(u64, u64)]) -> Option<String> {
         if is_surname { &mut surname } else { &mut rest }.extend(value.text());
     }
     let (surname, rest) = (surname.join(" "), rest.join(" "));
-    ofac::full_name(filled(&surname), filled(&rest))
+    ofac::full_name(non_blank(&surname), non_blank(&rest))
 }
 
 fn alias_kind(alias: &Element, words: &Words) -> NameKind {

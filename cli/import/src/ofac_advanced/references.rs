@@ -11,7 +11,7 @@ use super::words::{Words, number};
 use crate::element::Element;
 use crate::error::ImportError;
 use crate::ofac;
-use crate::tidy::{calls_false, shared};
+use crate::tidy::{calls_false, copy_shared_text};
 use crate::xml::Document;
 
 /// The children of the root that contain records.
@@ -81,7 +81,7 @@ impl References {
                 let identities = record.children("Profile").flat_map(|profile| profile.children("Identity"));
                 let primary =
                     identities.flat_map(|i| names(i, &self.words)).find(|name| name.kind == NameKind::Primary);
-                self.names.extend(number(record, "FixedRef").zip(primary.map(|name| shared(&name.full))));
+                self.names.extend(number(record, "FixedRef").zip(primary.map(|name| copy_shared_text(&name.full))));
             }
             "ProfileRelationship" => {
                 let kind = self.text("RelationType", number(record, "RelationTypeID")).and_then(ofac::slug);
@@ -160,7 +160,8 @@ impl References {
         });
         let country = location.child("LocationCountry").and_then(|country| self.country(number(country, "CountryID")));
         let area = location.child("LocationAreaCode").and_then(|area| number(area, "AreaCodeID"));
-        let parts: Vec<(&str, String)> = parts.take(PARTS_MAX).map(|(kind, text)| (kind, shared(text))).collect();
+        let parts: Vec<(&str, String)> =
+            parts.take(PARTS_MAX).map(|(kind, text)| (kind, copy_shared_text(text))).collect();
         let parts = parts.iter().map(|(kind, text)| (*kind, text.as_str()));
         ofac::address(parts, country.or_else(|| self.text("AreaCode", area)))
     }
@@ -175,7 +176,7 @@ impl References {
             date.child("DatePeriod").and_then(period).map(|date| date.to_string())
         };
         let (issued, expires) = (date("issu"), date("expir"));
-        let registration = record.child_text("IDRegistrationNo").map(shared);
+        let registration = record.child_text("IDRegistrationNo").map(copy_shared_text);
         let said = ofac::Document {
             kind: self.text("IDRegDocType", number(record, "IDRegDocTypeID")).or(Some("Document No.")),
             number: registration.as_deref(),

@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 
 use crate::element::Element;
-use crate::tidy::shared;
+use crate::tidy::copy_shared_text;
 
 /// By the element's name and the number.
 #[derive(Default)]
@@ -13,7 +13,7 @@ impl Words {
     /// Adds a set, such as `CountryValues`.
     pub(super) fn add(&mut self, set: &Element) {
         for value in set.all_children() {
-            let text = value.attribute("Description").or_else(|| value.text()).map(shared);
+            let text = value.attribute("Description").or_else(|| value.text()).map(copy_shared_text);
             let known = self.0.entry(value.name.clone()).or_default();
             known.extend(number(value, "ID").zip(text));
         }

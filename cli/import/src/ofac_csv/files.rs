@@ -28,7 +28,7 @@ pub(super) struct Files {
 impl Files {
     /// Finds them among those that were given, or in the folder.
     pub(super) fn find(source: &Source<'_>) -> Result<Self, ImportError> {
-        let listed = listed(source.files)?;
+        let listed = list_files(source.files)?;
         // A folder may hold both lists.
         let sets = if source.list.as_str() == ofac::CONSOLIDATED { [CONSOLIDATED, SDN] } else { [SDN, CONSOLIDATED] };
         let find = |name: &str| listed.iter().find(|file| is_named(file, name)).cloned();
@@ -62,7 +62,7 @@ impl Files {
 
 /// The files of either set that a path stands for, in a fixed order.
 pub(crate) fn files_at(path: &Path) -> Vec<PathBuf> {
-    let listed = listed(&[path.to_owned()]).unwrap_or_default();
+    let listed = list_files(&[path.to_owned()]).unwrap_or_default();
     SDN.iter()
         .chain(&CONSOLIDATED)
         .filter_map(|name| listed.iter().find(|file| is_named(file, name)).cloned())
@@ -75,7 +75,7 @@ pub fn main_name(file: &Path) -> Option<&'static str> {
     Some(main)
 }
 
-fn listed(given: &[PathBuf]) -> Result<Vec<PathBuf>, ImportError> {
+fn list_files(given: &[PathBuf]) -> Result<Vec<PathBuf>, ImportError> {
     match given {
         [folder] if fs::is_dir(folder) => in_folder(folder),
         // If one file of the set is given, look for the others beside it.

@@ -9,7 +9,7 @@ use super::field::{ColumnField as _, Field};
 use super::map::Column;
 use super::problem::CellProblem;
 use crate::dates::{DayOrder, Evidence};
-use crate::element::stated;
+use crate::element::non_placeholder;
 use crate::grid::{Grid, GridRow, looks_like_date};
 use crate::text::{clean, number_as_issued, word};
 use crate::workbook::Unclear;
@@ -82,7 +82,9 @@ impl<'a> Cells<'a> {
             let places = || self.columns.iter().filter(|it| it.field == *field).map(|it| it.column.at);
             let is_completed_later = matches!(field, Field::StatementOfCase | Field::Involvement | Field::Measures);
             places().all(|at| self.grid.shows(at))
-                && places().any(|at| !is_completed_later || self.row.cells.get(at).and_then(|it| known(it)).is_some())
+                && places().any(|at| {
+                    !is_completed_later || self.row.cells.get(at).and_then(|it| unless_placeholder(it)).is_some()
+                })
         };
         Field::ALL.into_iter().filter(is_stated).collect()
     }
@@ -95,7 +97,7 @@ impl<'a> Cells<'a> {
     /// The cells of a field that have a value, from left to right.
     fn filled(&self, field: Field) -> Vec<(&'a ReadColumn<'a>, &'a str)> {
         let (columns, row) = (self.columns.iter().filter(|read| read.field == field), self.row);
-        columns.filter_map(|read| Some((read, known(row.unstruck(read.column.at))?))).collect()
+        columns.filter_map(|read| Some((read, unless_placeholder(row.unstruck(read.column.at))?))).collect()
     }
 
     /// The cells of a field in one line.
@@ -154,10 +156,12 @@ impl<'a> Cells<'a> {
             if self.row.unclear(column.at, true).is_some() {
                 continue;
             }
-            for text in cell.split([';', '\n']).filter_map(known).take(VALUES_MAX).map(|text| clean(text, false)) {
+            for text in
+                cell.split([';', '\n']).filter_map(unless_placeholder).take(VALUES_MAX).map(|text| clean(text, false))
+            {
                 let found = read(&text, *order).map(|value| vec![value]).or_else(|problem| {
                     let divided = separators.iter().fold(text.clone(), |text, separator| text.replace(separator, ";"));
-                    let parts = divided.split(';').filter_map(known).take(VALUES_MAX);
+                    let parts = divided.split(';').filter_map(unless_placeholder).take(VALUES_MAX);
                     parts.map(|part| read(part, *order)).collect::<Result<Vec<T>, String>>().map_err(|_| problem)
                 });
                 match found {
@@ -256,11 +260,11 @@ pub fn subject_kind(text: &str) -> Result<SubjectKind, &'static str> {
 }
 
 /// `None` for what people write into a cell that has no value.
-pub fn known(text: &str) -> Option<&str> {
+pub fn unless_placeholder(text: &str) -> Option<&str> {
     let is_filler = |text: &str| {
         ["unknown", "not known", "none", "inconnu", "inconnue"].iter().any(|it| it.eq_ignore_ascii_case(text))
     };
-    stated(text).filter(|text| !is_filler(text))
+    non_placeholder(text).filter(|text| !is_filler(text))
 }
 
 fn push_new<T: PartialEq>(values: &mut Vec<T>, value: T) {

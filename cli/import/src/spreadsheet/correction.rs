@@ -9,7 +9,7 @@ use super::row::IDENTIFIERS;
 
 /// The draft with what its row says in these fields. It keeps what a spreadsheet cannot say, such as the quality of an alias, and what
 /// `proposal complete` has added. Its marking stays.
-pub fn corrected(draft: &Proposal, row: &Proposal, fields: &[Field]) -> Proposal {
+pub fn apply_row(draft: &Proposal, row: &Proposal, fields: &[Field]) -> Proposal {
     let (mut proposal, new) = (draft.clone(), &row.subject);
     let is_primary = |name: &Name| name.kind == NameKind::Primary;
     for field in fields {

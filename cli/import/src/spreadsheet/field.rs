@@ -8,7 +8,7 @@ use std::sync::LazyLock;
 
 use serde::Deserialize;
 
-use crate::layout::folded;
+use crate::layout::normalise_column_name;
 
 /// The fields of one kind of spreadsheet.
 pub trait ColumnField: Copy + PartialEq {
@@ -21,7 +21,7 @@ pub trait ColumnField: Copy + PartialEq {
 
 /// A header as it is compared. Letter case and punctuation do not matter, nor the end of `Name(s)`.
 pub fn header_key(header: &str) -> String {
-    folded(&header.replace("(s)", ""))
+    normalise_column_name(&header.replace("(s)", ""))
 }
 
 /// What a column contains. Several columns can have the same field.

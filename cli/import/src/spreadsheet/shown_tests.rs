@@ -137,5 +137,5 @@ fn a_correction_keeps_what_has_no_column_or_is_completed_later() {
     let whole =
         |city| row(&format!("Name;Street;City;Reasons;Involvement\nAnna Orlo;1 Main St;{city};She did.;uses")).proposal;
     let new = row("Name;City;Reasons;Involvement\nAnna Orlo;Hama;;");
-    assert_eq!(corrected(&whole("Homs"), &new.proposal, &new.fields), whole("Hama"));
+    assert_eq!(apply_row(&whole("Homs"), &new.proposal, &new.fields), whole("Hama"));
 }

@@ -41,17 +41,17 @@ fn entity(text: &str) -> Option<(char, &str)> {
     if matches!(name, "Eng" | "ENG") && !rest.starts_with(char::is_alphabetic) {
         return None;
     }
-    Some((name.strip_prefix('#').map_or_else(|| named(name), numbered)?, rest))
+    Some((name.strip_prefix('#').map_or_else(|| named_entity(name), numeric_entity)?, rest))
 }
 
 /// Like [`entity`], for `Reed &amp Sons`. Other names are also words, as in `Food&trade Ltd`.
 fn without_semicolon(text: &str) -> Option<(char, &str)> {
     let (name, rest) = text.split_at(text.find(|c: char| !c.is_alphanumeric()).unwrap_or(text.len()));
     let is_entity = matches!(name, "amp" | "AMP" | "quot" | "QUOT" | "apos" | "nbsp") && !rest.starts_with('=');
-    Some((named(name).filter(|_| is_entity)?, rest))
+    Some((named_entity(name).filter(|_| is_entity)?, rest))
 }
 
-fn numbered(number: &str) -> Option<char> {
+fn numeric_entity(number: &str) -> Option<char> {
     let code = match number.strip_prefix(['x', 'X']) {
         Some(hex) => u32::from_str_radix(hex, 16).ok()?,
         None => number.parse().ok()?,
@@ -65,7 +65,7 @@ fn numbered(number: &str) -> Option<char> {
 
 /// Lists that write names in capitals do so with entities, too: `&AMP;`, `&EACUTE;`. So only the case of the first
 /// letter counts.
-fn named(name: &str) -> Option<char> {
+fn named_entity(name: &str) -> Option<char> {
     let lower_case = name.to_ascii_lowercase();
     if WORDS.contains(&lower_case.as_str()) {
         return None;

@@ -48,7 +48,7 @@ fn double_encoded_texts_are_restored() {
         ("São Tomé", "São Tomé"),
         ("Ångström, Æther", "Ångström, Æther"),
     ] {
-        assert_eq!(restored(text), expected, "{text}");
+        assert_eq!(repair_mojibake(text), expected, "{text}");
     }
 }
 
@@ -91,7 +91,7 @@ fn changes_from_copying_are_undone() {
         ("two\nlines", "two\nlines"),
         ("東京　１", "東京 1"),
     ] {
-        assert_eq!(received(text), expected, "{text:?}");
+        assert_eq!(normalise_pasted(text), expected, "{text:?}");
     }
     assert_eq!((word("Individual."), word("Low–Quality")), ("individual".to_owned(), "low-quality".to_owned()));
 }

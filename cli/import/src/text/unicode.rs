@@ -102,7 +102,7 @@ fn is_joined(c: char) -> bool {
 
 /// Undoes changes from copying, before a text is parsed: normalises spaces, accents and the width of letters and digits, and removes
 /// HTML entities and terminal colours. Lines are not changed.
-pub(crate) fn received(text: &str) -> Cow<'_, str> {
+pub(crate) fn normalise_pasted(text: &str) -> Cow<'_, str> {
     match without_entities(text) {
         Cow::Borrowed(text) => normalised(text),
         Cow::Owned(text) => Cow::Owned(normalised(&text).into_owned()),
@@ -114,7 +114,7 @@ fn normalised(text: &str) -> Cow<'_, str> {
     if text.is_ascii() && memchr::memchr(b'\x1B', text.as_bytes()).is_none() {
         return Cow::Borrowed(text);
     }
-    let restored = restored(text);
+    let restored = repair_mojibake(text);
     let is_composed = is_nfc_quick(restored.chars()) == IsNormalized::Yes;
     if is_composed && restored.chars().all(|c| ordinary(c) == c && c != ESCAPE) {
         return restored;
@@ -153,7 +153,7 @@ fn without_colours(text: &str) -> String {
 
 /// Normalises a keyword that a word processor or keyboard has changed: `Individual.`, `Good Quality A–K–A`.
 pub fn word(text: &str) -> String {
-    hyphened(received(text).trim_end_matches('.')).to_lowercase()
+    hyphened(normalise_pasted(text).trim_end_matches('.')).to_lowercase()
 }
 
 /// A text with hyphens where a word processor put dashes.
@@ -166,7 +166,7 @@ pub(crate) fn hyphened(text: &str) -> Cow<'_, str> {
 }
 
 /// Repairs UTF-8 that was read as Windows-1252 and saved again: `JosÃ©` becomes José. Any other text is not changed.
-pub fn restored(text: &str) -> Cow<'_, str> {
+pub fn repair_mojibake(text: &str) -> Cow<'_, str> {
     if !text.chars().any(|c| matches!(c, 'Â'..='ô')) {
         return Cow::Borrowed(text);
     }

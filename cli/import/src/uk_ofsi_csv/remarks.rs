@@ -2,7 +2,7 @@
 
 use comity_core::subjects::subject::{Contact, Slug, SourceRecord, Subject};
 
-use crate::element::filled;
+use crate::element::non_blank;
 use crate::source::record_of;
 use crate::{labelled_number, numbered, uk_reference, un_reference};
 
@@ -11,7 +11,7 @@ pub(super) fn add(text: &str, subject: &mut Subject, reasons: &mut Vec<String>) 
     let (plain, labelled) = parts(text);
     // Before there were labels, the UN's number was in the text.
     subject.source_records.extend(un_reference::records_in(plain));
-    subject.notes.extend(filled(plain).map(str::to_owned));
+    subject.notes.extend(non_blank(plain).map(str::to_owned));
     for (label, text) in labelled {
         let sentence = text.trim_end_matches('.');
         let is_taken = match label {
@@ -63,7 +63,7 @@ fn parts(text: &str) -> (&str, Vec<(&str, &str)>) {
         .collect();
     let ends = labels.iter().skip(1).map(|(start, ..)| *start).chain([text.len()]);
     let labelled =
-        labels.iter().zip(ends).filter_map(|((_, label, from), to)| Some((*label, filled(text.get(*from..to)?)?)));
+        labels.iter().zip(ends).filter_map(|((_, label, from), to)| Some((*label, non_blank(text.get(*from..to)?)?)));
     let plain = labels.first().map_or(text, |(start, ..)| text.get(..*start).unwrap_or_default());
     (plain, labelled.collect())
 }

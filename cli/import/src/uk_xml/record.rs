@@ -16,7 +16,12 @@ use crate::source::{Source, record_of};
 use crate::text::{record_number, word};
 use crate::{countries, dates, labelled_number, languages, run_together, script, uk_reference, un_reference};
 
-pub(super) fn put(source: &Source<'_>, file: &Path, record: &Element, sink: &mut Sink<'_>) -> Result<(), ImportError> {
+pub(super) fn add_designation(
+    source: &Source<'_>,
+    file: &Path,
+    record: &Element,
+    sink: &mut Sink<'_>,
+) -> Result<(), ImportError> {
     let Some(id) = record.child_text("UniqueID") else {
         sink.leave_out(record.line, None, "no UniqueID: expected one such as SYR0027".to_owned());
         return Ok(());
@@ -78,7 +83,7 @@ fn designation(source: &Source<'_>, record: &Element, id: &str, unread: &mut Vec
         delisted_on: None,
         legal_basis: regime.into_iter().collect(),
         reasons: record.child_text("UKStatementofReasons").map(str::to_owned).into_iter().collect(),
-        imposes: imposed(record, unread),
+        imposes: imposed_measures(record, unread),
     }
 }
 
@@ -98,7 +103,7 @@ fn contact(field: &str, text: &str) -> Option<Contact> {
 
 /// Reads the measures. A record has them twice: as `Asset freeze|Travel Ban`, and as one element for each possible measure,
 /// `<TravelBan>true`.
-fn imposed(record: &Element, unread: &mut Vec<(String, String)>) -> Vec<Slug> {
+fn imposed_measures(record: &Element, unread: &mut Vec<(String, String)>) -> Vec<Slug> {
     let named = record.child_text("SanctionsImposed").unwrap_or_default().split(['|', ',', ';', '\n']).map(str::trim);
     let mut imposed: Vec<String> = named.filter(|name| !name.is_empty()).map(str::to_owned).collect();
     for indicator in record.children("SanctionsImposedIndicators").flat_map(Element::all_children) {

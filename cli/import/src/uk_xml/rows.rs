@@ -3,7 +3,7 @@
 
 use comity_core::values::edtf::PartialDate;
 
-use super::record::put;
+use super::record::add_designation;
 use crate::dates::DayOrder;
 use crate::element::Element;
 use crate::error::ImportError;
@@ -193,7 +193,7 @@ pub(super) fn read(source: &Source<'_>, input: Input, sink: &mut Sink<'_>) -> Re
         })?;
     }
     for (_, rows) in groups.into_groups() {
-        put(source, table.file(), &record(&rows), sink)?;
+        add_designation(source, table.file(), &record(&rows), sink)?;
     }
     Ok(published)
 }

@@ -46,14 +46,14 @@ impl Entry {
             held_bytes: 0,
         };
         entry.add(row, today);
-        entry.delisted_on = ended(row, today);
+        entry.delisted_on = end_date(row, today);
         entry
     }
 
     /// Adds a row. Repeated values are kept once.
     pub(super) fn add(&mut self, row: &Element, today: Date) {
         // The subject is listed as long as one row is in force.
-        self.delisted_on = self.delisted_on.zip(ended(row, today)).map(|(one, other)| one.max(other));
+        self.delisted_on = self.delisted_on.zip(end_date(row, today)).map(|(one, other)| one.max(other));
         let owned = |name: &str| row.child_text(name).map(str::to_owned);
         self.published(row);
         let date = row.child_text("start_date").and_then(|date| date.parse().ok());
@@ -147,7 +147,7 @@ impl Entry {
 }
 
 /// The day on which a row ended, if it has passed. A future end stays in the notes.
-fn ended(row: &Element, today: Date) -> Option<PartialDate> {
+fn end_date(row: &Element, today: Date) -> Option<PartialDate> {
     let stated = row.child("end_date")?;
     let end: PartialDate = stated.peek()?.parse().ok()?;
     if DateRange::single(end).span().1 >= (today.year(), today.month(), today.day()) {

@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use comity_core::values::edtf::PartialDate;
 
-use crate::element::filled;
+use crate::element::non_blank;
 use crate::text::without_entities;
 
 /// Spreadsheets keep this many digits of a number.
@@ -99,7 +99,7 @@ impl Cell {
 
     /// A cell with a text. `None` if that is blank.
     pub(super) fn of_text(text: &str) -> Option<Self> {
-        filled(&without_entities(text)).map(|text| Self::new(text, false))
+        non_blank(&without_entities(text)).map(|text| Self::new(text, false))
     }
 
     /// A boolean cell as text. Spreadsheets store the surname TRUE as a boolean.
@@ -114,12 +114,12 @@ impl Cell {
 
     /// A cell that is not read, with what is known of it. It always has a text, so that no reader takes it for blank.
     pub(super) fn of_unread(known: &str, why: UnreadCause) -> Self {
-        Self::new(filled(known).unwrap_or("#N/A"), false).with_unclear(Unclear::Unread(why))
+        Self::new(non_blank(known).unwrap_or("#N/A"), false).with_unclear(Unclear::Unread(why))
     }
 
     /// A formula that was never calculated. Names in the formula itself can still be found.
     pub(super) fn of_formula(formula: &str) -> Self {
-        let text = filled(formula).map(|formula| format!("={formula}"));
+        let text = non_blank(formula).map(|formula| format!("={formula}"));
         Self::of_unread(&text.unwrap_or_default(), UnreadCause::NotCalculated)
     }
 
@@ -202,7 +202,7 @@ impl From<Cell> for RichText {
 
 impl RichText {
     pub(super) fn of(runs: &[Run]) -> Self {
-        let has = |is_struck| runs.iter().any(|(text, own)| *own == Some(is_struck) && filled(text).is_some());
+        let has = |is_struck| runs.iter().any(|(text, own)| *own == Some(is_struck) && non_blank(text).is_some());
         let whole = Cell::of_text(&runs.iter().map(|(text, _)| text.as_str()).collect::<String>());
         let cell = whole.map(|cell| Cell { unstruck: has(true).then(|| unstruck(runs, false)), ..cell });
         Self { cell, never_struck: has(false).then(|| unstruck(runs, true)) }
@@ -246,7 +246,7 @@ fn unstruck(runs: &[Run], is_cell_struck: bool) -> Rc<str> {
             rest.push_str(text);
         }
     }
-    filled(&without_entities(&rest)).unwrap_or_default().into()
+    non_blank(&without_entities(&rest)).unwrap_or_default().into()
 }
 
 #[cfg(test)]

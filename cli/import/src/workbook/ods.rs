@@ -10,7 +10,7 @@ use comity_core::values::edtf::PartialDate;
 use self::styles::Styles;
 use super::cells::Cell;
 use super::sheet::{Area, Areas, COLUMNS_MAX, HAS_PASSWORD, Row, Rows, SheetName, TOO_MUCH_TEXT, damaged, malformed};
-use crate::element::{Element, filled};
+use crate::element::{Element, non_blank};
 use crate::error::ImportError;
 use crate::input::{Archive, Input};
 use crate::xml::Document;
@@ -117,7 +117,7 @@ impl Ods {
 
     fn add_columns(&mut self, columns: &Element) {
         let first = self.column_styles.len();
-        let end = first.saturating_add(repeated(columns, "number-columns-repeated")).min(COLUMNS_MAX);
+        let end = first.saturating_add(repeat_count(columns, "number-columns-repeated")).min(COLUMNS_MAX);
         self.column_styles.resize(end, columns.attribute("default-cell-style-name").map(Rc::from));
         if is_hidden(columns) {
             self.areas.hide(first, end - 1);
@@ -128,9 +128,10 @@ impl Ods {
     fn cells(&mut self, row: &Element, number: u64, rows: usize) -> Option<Vec<(usize, Cell)>> {
         let (mut cells, mut next) = (Vec::new(), 0_usize);
         for element in row.all_children() {
-            let (first, times) = (next, repeated(element, "number-columns-repeated"));
+            let (first, times) = (next, repeat_count(element, "number-columns-repeated"));
             next = first.saturating_add(times);
-            let [below, beside] = ["number-rows-spanned", "number-columns-spanned"].map(|it| repeated(element, it) - 1);
+            let [below, beside] =
+                ["number-rows-spanned", "number-columns-spanned"].map(|it| repeat_count(element, it) - 1);
             // Nobody sees what a merged cell covers.
             for column in (first..next).take(REPEATED_MAX).take_while(|_| element.name == "table-cell") {
                 let style = element.attribute("style-name").or(row.attribute("default-cell-style-name"));
@@ -182,8 +183,8 @@ impl Rows for Ods {
                 self.add_columns(&element);
                 continue;
             }
-            let (number, times) = (self.rows.saturating_add(1), repeated(&element, "number-rows-repeated"));
-            if filled(element.raw_text()).is_some() || element.all_children().any(|it| !CELLS.contains(&&*it.name)) {
+            let (number, times) = (self.rows.saturating_add(1), repeat_count(&element, "number-rows-repeated"));
+            if non_blank(element.raw_text()).is_some() || element.all_children().any(|it| !CELLS.contains(&&*it.name)) {
                 return Err(damaged(self.content.file(), number, "this row has something outside of its cells"));
             }
             let Some(cells) = self.cells(&element, number, times) else {
@@ -208,7 +209,7 @@ impl Rows for Ods {
     }
 }
 
-fn repeated(element: &Element, attribute: &str) -> usize {
+fn repeat_count(element: &Element, attribute: &str) -> usize {
     element.attribute(attribute).and_then(|times| times.parse().ok()).unwrap_or(1).max(1)
 }
 

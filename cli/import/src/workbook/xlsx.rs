@@ -13,7 +13,7 @@ use self::cell::{Values, rich_text, strikes};
 use self::parts::Parts;
 use super::sheet::{Area, Areas, COLUMNS_MAX, Row, Rows, SheetName, TOO_MUCH_TEXT, damaged, malformed};
 use super::styles::{SharedStrings, Styles};
-use crate::element::{Element, filled};
+use crate::element::{Element, non_blank};
 use crate::error::ImportError;
 use crate::input::{Archive, Input};
 use crate::xml::Document;
@@ -54,7 +54,8 @@ impl Xlsx {
     pub(super) fn open(path: &Path, archive: Archive, workbook: Input) -> Result<Self, ImportError> {
         let part = |name: &str| Input::part(&archive, name)?.map(Document::open).transpose();
         let parts = Parts::read(path, &archive, workbook)?;
-        let strings = part(&parts.strings)?.map(|strings| shared(path, strings.keeping_lines())).transpose()?;
+        let strings =
+            part(&parts.strings)?.map(|strings| read_shared_strings(path, strings.keeping_lines())).transpose()?;
         let (mut styles, striking) = part(&parts.styles)?.map(styles).transpose()?.unwrap_or_default();
         styles.is_from_1904 = parts.is_from_1904;
         let saved_on = part(PROPERTIES)?.map(saved_on).transpose()?.flatten();
@@ -83,7 +84,7 @@ impl Xlsx {
         let of_cells = || element.children("c").find_map(|cell| place(cell.attribute("r")?)).map(|(_, row)| row);
         self.row = number(element, "r").or_else(of_cells).unwrap_or(self.row.saturating_add(1));
         let refused = |cause: &str| damaged(&self.file, self.row, cause);
-        if filled(element.raw_text()).is_some() {
+        if non_blank(element.raw_text()).is_some() {
             return Err(refused("a row has a text outside of its cells"));
         }
         let mut cells = Vec::new();
@@ -190,7 +191,7 @@ impl Rows for Xlsx {
     }
 }
 
-fn shared(path: &Path, mut document: Document) -> Result<SharedStrings, ImportError> {
+fn read_shared_strings(path: &Path, mut document: Document) -> Result<SharedStrings, ImportError> {
     let mut strings = SharedStrings::default();
     while let Some(element) = document.next_element(&[])? {
         match element.name.as_str() {

@@ -1,7 +1,7 @@
 //! Finds the rows whose cells may be in other columns than the header says.
 
 use comity_core::subjects::subject::CountryCode;
-use comity_import::spreadsheet::{self, known};
+use comity_import::spreadsheet::{self, unless_placeholder};
 use comity_import::{GridRow, Shape};
 
 use super::layout::Layout;
@@ -16,8 +16,10 @@ const USUAL_SHORT_ROWS: usize = 3;
 /// `short_rows` is their number in the table's sample.
 pub(super) fn is_doubtful(layout: &Layout, row: &GridRow, shape: Shape, short_rows: usize) -> bool {
     let name = layout.parties.iter().map(|party| name(row, party)).find(|name| !name.is_empty()).unwrap_or_default();
-    let mut data =
-        layout.columns.iter().filter_map(|(at, it)| Some((*at, it.content.field()?, known(row.cells.get(*at)?)?)));
+    let mut data = layout
+        .columns
+        .iter()
+        .filter_map(|(at, it)| Some((*at, it.content.field()?, unless_placeholder(row.cells.get(*at)?)?)));
     let fits = |field, cell: &str| match field {
         Field::Kind => spreadsheet::subject_kind(cell).is_ok(),
         Field::Country => CountryCode::of_text(cell).is_some(),

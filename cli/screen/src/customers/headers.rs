@@ -2,7 +2,7 @@
 
 use std::cell::RefCell;
 
-use comity_import::spreadsheet::{ColumnField as _, ColumnMap, Field, header_key, known};
+use comity_import::spreadsheet::{ColumnField as _, ColumnMap, Field, header_key, unless_placeholder};
 use comity_import::{Grid, Headers};
 
 use super::guesses::{HEADER_MAX_BYTES, is_of_craft};
@@ -215,7 +215,7 @@ fn has_names(column: PartyField) -> bool {
 
 /// Whether a tenth of a column's filled cells may be names.
 fn has_some_names(sample: &Grid, at: usize) -> bool {
-    let cells = || sample.rows.iter().filter_map(|row| known(row.cells.get(at)?));
+    let cells = || sample.rows.iter().filter_map(|row| unless_placeholder(row.cells.get(at)?));
     let is_code = |cell: &str| cell.contains(char::is_numeric) || cell.starts_with(char::is_lowercase);
     let is_name = |cell: &&str| may_be_name(cell) && (cell.contains(' ') || !is_code(cell));
     cells().filter(is_name).count() * 10 >= cells().count()

@@ -1,6 +1,6 @@
 //! Joins the cells of a party's name.
 
-use comity_import::spreadsheet::{self, known};
+use comity_import::spreadsheet::{self, unless_placeholder};
 use comity_import::{GridRow, is_formula_error};
 use comity_names::Customer;
 
@@ -13,7 +13,7 @@ pub(super) const NAME_PART_WORDS: usize = 2;
 
 pub(super) fn name(row: &GridRow, party: &PartyColumns) -> String {
     let [whole, given, family] = [Field::Name, Field::GivenNames, Field::FamilyName].map(|field| {
-        let known = cells(row, &party.names, field).filter_map(known);
+        let known = cells(row, &party.names, field).filter_map(unless_placeholder);
         let mut cells: Vec<&str> = known.filter(|it| !is_formula_error(it)).collect();
         cells.dedup_by(|cell, before| cell == before && cell.contains(' '));
         Some(cells.join(" ")).filter(|name| !name.is_empty())
@@ -31,10 +31,9 @@ pub(super) fn add_other_names(customer: &mut Customer, row: &GridRow, party: &Pa
     customer.further_names = long.map(|part| (*part).to_owned()).collect();
     let person = (given.len() > 1).then(|| given.join(" "));
     // A corrected name has its old and its new spelling in one cell.
-    let corrected =
-        party.names.iter().filter(|column| column.field == Field::Name).filter_map(|it| {
-            known(row.unstruck(it.at)).filter(|rest| row.cells.get(it.at).is_some_and(|all| all != rest))
-        });
+    let corrected = party.names.iter().filter(|column| column.field == Field::Name).filter_map(|it| {
+        unless_placeholder(row.unstruck(it.at)).filter(|rest| row.cells.get(it.at).is_some_and(|all| all != rest))
+    });
     let others = person.iter().chain(&lines).cloned().chain(corrected.map(str::to_owned));
     customer.aliases.extend(others.filter(|other| *other != customer.name).take(VALUES_MAX));
 
@@ -42,7 +41,7 @@ pub(super) fn add_other_names(customer: &mut Customer, row: &GridRow, party: &Pa
     let numbered = party.names.iter().filter(|it| it.field == Field::FamilyName && it.suffix.is_some());
     let pairs = numbered.filter_map(|family| {
         let given = cells(row, party.names.iter().filter(|it| it.suffix == family.suffix), Field::GivenNames).next()?;
-        Some(format!("{given} {}", known(row.cells.get(family.at)?)?))
+        Some(format!("{given} {}", unless_placeholder(row.cells.get(family.at)?)?))
     });
     let people: Vec<String> =
         person.filter(|_| of(Field::FamilyName).next().is_some()).into_iter().chain(pairs).collect();
@@ -53,7 +52,7 @@ pub(super) fn add_other_names(customer: &mut Customer, row: &GridRow, party: &Pa
 
 /// The values of a cell, without a `née` before them.
 pub(super) fn surnames(cell: &str) -> impl Iterator<Item = String> {
-    let values = cell.split([';', '/', '\n']).filter_map(|value| known(value.trim()));
+    let values = cell.split([';', '/', '\n']).filter_map(|value| unless_placeholder(value.trim()));
     values.filter(|value| !value.contains(char::is_numeric)).map(|value| match value.split_once(' ') {
         Some((word, name)) if ["née", "nee", "geb.", "born"].contains(&word.to_lowercase().as_str()) => {
             name.to_owned()

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::subjects::subject::{CountryCode, SubjectKind};
-use comity_import::spreadsheet::{self, header_key, known};
+use comity_import::spreadsheet::{self, header_key, unless_placeholder};
 use comity_import::{Grid, GridRow, is_formula_error};
 use comity_names::Customer;
 
@@ -67,8 +67,8 @@ impl<'a> RowReading<'a> {
         Self {
             table,
             row,
-            id: id.and_then(|(_, cell)| known(cell)).map(str::to_owned),
-            reference: reference.and_then(|(_, cell)| known(cell)).map(str::to_owned),
+            id: id.and_then(|(_, cell)| unless_placeholder(cell)).map(str::to_owned),
+            reference: reference.and_then(|(_, cell)| unless_placeholder(cell)).map(str::to_owned),
             parties: Vec::new(),
             present: Vec::new(),
             unread: Vec::new(),
@@ -119,7 +119,7 @@ impl<'a> RowReading<'a> {
         };
         let numbers = self.table.layout.with_field(Field::Identifier);
         let mut own = numbers.filter(|(_, column)| !column.is_bare && column.owners == [party]);
-        is_named || own.any(|(at, _)| self.row.cells.get(at).is_some_and(|cell| known(cell).is_some()))
+        is_named || own.any(|(at, _)| self.row.cells.get(at).is_some_and(|cell| unless_placeholder(cell).is_some()))
     }
 
     fn party(&mut self, at: usize, columns: &PartyColumns, name: String) -> Party {
@@ -167,7 +167,9 @@ impl<'a> RowReading<'a> {
         let mut values = Vec::new();
         for (at, column) in Vec::from_iter(self.columns_of(party, field)) {
             let mut is_whole = true;
-            for text in self.row.cells.get(at).into_iter().flat_map(|it| it.split([';', '\n'])).filter_map(known) {
+            for text in
+                self.row.cells.get(at).into_iter().flat_map(|it| it.split([';', '\n'])).filter_map(unless_placeholder)
+            {
                 match read(column, text).filter(|_| values.len() < VALUES_MAX && !is_formula_error(text)) {
                     Some(value) => values.push(value),
                     None => {
@@ -211,7 +213,7 @@ impl<'a> RowReading<'a> {
         };
         let other_cells = || {
             let cells = self.row.cells.iter().enumerate();
-            cells.filter(|(at, _)| may_name_bank(at)).filter_map(|(_, cell)| known(cell))
+            cells.filter(|(at, _)| may_name_bank(at)).filter_map(|(_, cell)| unless_placeholder(cell))
         };
         let account = |(at, column): (usize, &LayoutColumn)| {
             let number = typed::account(self.row.cells.get(at)?)?;

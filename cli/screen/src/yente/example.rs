@@ -183,7 +183,7 @@ impl Example {
         let text = |value: &Value| match value {
             // Question marks for a name are not the same as no name.
             Value::String(text) if comity_names::is_unreadable(text) => Some(Grid::as_read(text).to_string()),
-            Value::String(text) => spreadsheet::known(&Grid::as_read(text)).map(str::to_owned),
+            Value::String(text) => spreadsheet::unless_placeholder(&Grid::as_read(text)).map(str::to_owned),
             value => value.as_number().map(ToString::to_string),
         };
         values.filter_map(text).collect()

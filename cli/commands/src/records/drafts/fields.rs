@@ -3,7 +3,7 @@
 use comity_core::records::proposal::Proposal;
 use comity_core::subjects::subject::{CountryCode, NameKind, SourceRecord};
 use comity_core::values::edtf::DateRange;
-use comity_import::spreadsheet::known;
+use comity_import::spreadsheet::unless_placeholder;
 use comity_import::{Unclear, looks_like_date};
 use serde::Deserialize as _;
 use serde_json::{Map, Value, json};
@@ -87,7 +87,7 @@ impl Fields {
             Some(edited_lines(items(self.get(column)), text, shape)?.into())
         } else {
             cell::check_edit(&exported, cell)?;
-            let text = known(text).unwrap_or_default();
+            let text = unless_placeholder(text).unwrap_or_default();
             match shape {
                 Shape::OptionalText if text.is_empty() => None,
                 Shape::Word => Some(word(text).into()),
@@ -152,7 +152,7 @@ fn edited_lines(before: &[Value], cell: &str, shape: Shape) -> Result<Vec<Value>
             Some(at) => after.push(unused.remove(at).1.clone()),
             None => {
                 cell::check_edit(&exported, text)?;
-                let new = known(text).map(|text| item(text, shape)).transpose()?;
+                let new = unless_placeholder(text).map(|text| item(text, shape)).transpose()?;
                 // A link that is edited can keep a relation that came from an official list.
                 let relation = new.as_ref().and_then(|it| it.get("relation"));
                 let relation = relation.filter(|it| before.iter().all(|old| old.get("relation") != Some(it)));
@@ -180,14 +180,14 @@ fn item(line: &str, shape: Shape) -> Result<Value, String> {
         };
         Ok(((*name).to_owned(), value))
     };
-    let fields = names.iter().zip(parts).filter(|(_, text)| known(text).is_some()).map(field);
+    let fields = names.iter().zip(parts).filter(|(_, text)| unless_placeholder(text).is_some()).map(field);
     fields.collect::<Result<Map<_, _>, String>>().map(Value::from)
 }
 
 /// Values that are separated by semicolons or lines, or else by commas.
 fn list(text: &str, read: &dyn Fn(&str) -> Option<String>, expected: &str) -> Result<Value, String> {
     let mut values: Vec<String> = Vec::new();
-    for text in text.split([';', '\n']).filter_map(known) {
+    for text in text.split([';', '\n']).filter_map(unless_placeholder) {
         let several = || text.split(',').map(|text| read(text.trim())).collect();
         let read = read(text).map(|value| vec![value]).or_else(several);
         for value in read.ok_or_else(|| format!("`{text}` is not {expected}"))? {

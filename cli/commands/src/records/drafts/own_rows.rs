@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use comity_client::Node;
 use comity_client::answer::{Draft, DraftWrite, DraftWritten};
 use comity_core::RecordId;
-use comity_import::spreadsheet::{Field, NewDraft, corrected};
+use comity_import::spreadsheet::{Field, NewDraft, apply_row};
 use comity_offline::failure::Failure;
 
 use super::columns::{COLUMNS, MARKING};
@@ -53,7 +53,7 @@ impl OwnRows<'_> {
         let (new, is_whole) = (&row.proposal, needs_whole_draft(row));
         let is_chosen = |name| self.update.is_none_or(|names| names.is_empty() || names.iter().any(|it| it == name));
         let fields: Vec<Field> = row.fields.iter().copied().filter(|field| is_chosen(name(*field))).collect();
-        let mut proposal = corrected(&draft.proposal, new, &fields);
+        let mut proposal = apply_row(&draft.proposal, new, &fields);
         // INVARIANT: a marking is never lowered, and no value of the file is stored under a lower one than the file has.
         if !proposal.marking.is_at_least(&new.marking) && (is_chosen(MARKING) || proposal != draft.proposal) {
             proposal.marking = proposal.marking.combine(&new.marking);

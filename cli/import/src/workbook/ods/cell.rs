@@ -1,7 +1,7 @@
 //! Reads one cell of an OpenDocument spreadsheet. It has its value, and the text that is shown for it.
 
 use super::styles::Styles;
-use crate::element::{Element, filled};
+use crate::element::{Element, non_blank};
 use crate::text::plain_digits;
 use crate::workbook::cells::{Cell, DateParts, RichText, Run, Unclear, UnreadCause};
 
@@ -71,7 +71,7 @@ fn value(cell: &Element, shown: &str, date_parts: Option<DateParts>) -> Option<C
 
 impl CellDisplay<'_> {
     fn add_paragraphs(&mut self, around: &Element) {
-        if let Some(text) = filled(around.raw_text()) {
+        if let Some(text) = non_blank(around.raw_text()) {
             self.add_unknown(text.to_owned());
         }
         for child in around.all_children() {

@@ -45,11 +45,11 @@ impl Values {
             SHARED_TEXT => self.strings.get(usize::try_from(u32_at(data, 6)?).ok()?)?.clone(),
             TEXT | FORMATTED_TEXT => self.text(stream, at, 6)?,
             NUMBER => number(f64_at(data, 6)?),
-            SHORT_NUMBER => number(unpacked(u32_at(data, 6)?)),
+            SHORT_NUMBER => number(decode_rk(u32_at(data, 6)?)),
             SHORT_NUMBERS => {
                 let mut cells = Vec::new();
                 for (column, at) in (first..).zip((4..data.len().saturating_sub(2)).step_by(6)) {
-                    let value = number(unpacked(u32_at(data, at + 2)?));
+                    let value = number(decode_rk(u32_at(data, at + 2)?));
                     cells.extend(self.styles.shown(u16_at(data, at)?, &value).map(|cell| (column, cell)));
                 }
                 return Some(cells);
@@ -117,7 +117,7 @@ fn f64_at(data: &[u8], at: usize) -> Option<f64> {
 }
 
 /// Decodes an RK number: an integer or the upper half of a float, optionally divided by 100.
-fn unpacked(short: u32) -> f64 {
+fn decode_rk(short: u32) -> f64 {
     let value = if short & 2 > 0 { f64::from(short as i32 >> 2) } else { f64::from_bits(u64::from(short & !3) << 32) };
     if short & 1 > 0 { value / 100.0 } else { value }
 }

@@ -1,6 +1,6 @@
 //! Reads the value of one cell, wherever in the cell it stands.
 
-use crate::element::{Element, filled};
+use crate::element::{Element, non_blank};
 use crate::workbook::cells::{Cell, RichText, Run, UnreadCause};
 use crate::workbook::styles::SharedStrings;
 
@@ -23,7 +23,7 @@ impl Values {
             return Ok(Some(Cell::of_formula(formula).into()));
         }
         let mut found: Option<RichText> = None;
-        let mut is_known = filled(cell.raw_text()).is_none();
+        let mut is_known = non_blank(cell.raw_text()).is_none();
         let mut others = String::new();
         for child in cell.all_children() {
             let value = match child.name.as_str() {
@@ -104,7 +104,7 @@ fn push_runs(element: &Element, is_struck: Option<bool>, runs: &mut Vec<Run>) ->
         "rPr" | "rPh" | "phoneticPr" => true,
         _ => false,
     };
-    element.all_children().all(push) && filled(element.raw_text()).is_none()
+    element.all_children().all(push) && non_blank(element.raw_text()).is_none()
 }
 
 pub(super) fn strikes(font: &Element) -> bool {
