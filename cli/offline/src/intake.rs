@@ -102,11 +102,11 @@ pub fn intact(output: &mut Output, dir: &Path) -> Result<Report, Failure> {
     if delivery.format() == Format::Plain {
         output.note(&format!("{} has no manifest: its files are taken as they are now", dir.display()));
     }
-    checked(output, dir, delivery)
+    check_delivery(output, dir, delivery)
 }
 
 /// Fails, and names the files, unless it is intact.
-pub fn checked(output: &mut Output, dir: &Path, delivery: Delivery) -> Result<Report, Failure> {
+pub fn check_delivery(output: &mut Output, dir: &Path, delivery: Delivery) -> Result<Report, Failure> {
     let report = read(output, delivery, None)?;
     if !report.is_intact() {
         output.note(&problems(&report));

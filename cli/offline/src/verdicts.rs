@@ -18,7 +18,7 @@ impl From<Refusal> for Failure {
     fn from(refusal: Refusal) -> Self {
         match refusal {
             Refusal::Unproven { message, advice } => {
-                Self::new(Exit::VerificationFailed, message).next(advised(&advice))
+                Self::new(Exit::VerificationFailed, message).next(advice_text(&advice))
             }
             Refusal::Unreadable(message) => Self::error(message),
         }
@@ -30,14 +30,14 @@ pub(crate) fn ensure_reliable(tone: Tone, message: String, advice: Option<Advice
     let exits = [Exit::VerificationFailed, Exit::Different, Exit::Incomplete];
     let Some(exit) = exits.into_iter().find(|exit| exit.code() == tone.exit_code()) else { return Ok(()) };
     let failure = Failure::new(exit, message);
-    Err(advice.iter().map(advised).fold(failure, Failure::next))
+    Err(advice.iter().map(advice_text).fold(failure, Failure::next))
 }
 
 pub(crate) fn note(output: &mut Output, caveats: impl IntoIterator<Item = Caveat>) {
     for caveat in caveats {
         // Every new reader gets this one, so a job that looks for warnings should not.
         let prefix = if caveat.advice == Some(Advice::AskForStartingPoint) { "" } else { "warning: " };
-        output.note(&format!("{prefix}{}", caveat.in_words(advised)));
+        output.note(&format!("{prefix}{}", caveat.in_words(advice_text)));
     }
 }
 
@@ -64,7 +64,7 @@ pub(crate) fn write_report(output: &mut Output, path: &Path, html: &str) -> Resu
     Ok(())
 }
 
-pub(crate) fn advised(advice: &Advice) -> String {
+pub(crate) fn advice_text(advice: &Advice) -> String {
     match advice {
         Advice::Plain(words) => (*words).to_owned(),
         Advice::AskForStartingPoint => "ask a member for a starting point".to_owned(),

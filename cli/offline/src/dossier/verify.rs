@@ -42,7 +42,7 @@ pub(super) fn run(session: &mut Session<'_>, options: &VerifyOptions) -> Result<
         verdicts::ensure_free(report, list.as_deref().into_iter().chain([dir.as_path()]))?;
     }
     let genesis = Arc::new(read_genesis(genesis_file)?);
-    let received = ReceivedDossier::open(dir, |delivery| intake::checked(session.output, dir, delivery))?;
+    let received = ReceivedDossier::open(dir, |delivery| intake::check_delivery(session.output, dir, delivery))?;
     let signed = received.signed(&genesis)?;
     session.output.working("verifying the list");
     let mut current = |list: &PathBuf| {
@@ -64,7 +64,7 @@ pub(super) fn run(session: &mut Session<'_>, options: &VerifyOptions) -> Result<
     let known = compared.known(session, (&genesis, genesis_file), dir)?;
     let dossier = ProvenDossier::new(&received, &signed, &genesis, known, newer, comity_system::now())?;
     if let Some(path) = report {
-        verdicts::write_report(session.output, path, &dossier.report(verdicts::advised)?)?;
+        verdicts::write_report(session.output, path, &dossier.report(verdicts::advice_text)?)?;
     }
     session.output.show(&dossier, |style| {
         let mut page = Page::new(style);

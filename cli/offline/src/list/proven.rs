@@ -16,7 +16,7 @@ use comity_verdict::list::{comparison, genesis_saved_again, refusal};
 use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::output::in_shell;
-use crate::verdicts::advised;
+use crate::verdicts::advice_text;
 
 /// Verifies the file of an export.
 pub fn proven_file(file: &Path, genesis: &Arc<Genesis>, known: &KnownVoterRule) -> Result<VerifiedList, Failure> {
@@ -87,7 +87,7 @@ fn unproven_folder(dir: &Path, genesis: &Genesis, unproven: UnprovenFolder) -> F
     };
     let next = match &unproven {
         UnprovenFolder::Edition(_) => verify_proof_alone(dir),
-        UnprovenFolder::Proof(proof) if let Some(advice) = comparison(proof) => advised(&advice),
+        UnprovenFolder::Proof(proof) if let Some(advice) = comparison(proof) => advice_text(&advice),
         _ => "fetch the folder again from a member, or publish it again: comity list publish DIR".to_owned(),
     };
     Failure::new(exit, format!("{}: NOT PROVEN: {unproven}", dir.display())).next(next)

@@ -104,7 +104,7 @@ fn show(
         let only_proof = || vec![("files", vec!["only the list's proof was checked".to_owned()])];
         let files = folder.map_or_else(only_proof, folder_fields);
         let checked = CheckedList { list, genesis, standing: &standing, files, now: comity_system::now() };
-        verdicts::write_report(session.output, path, &checked.report(verdicts::advised)?)?;
+        verdicts::write_report(session.output, path, &checked.report(verdicts::advice_text)?)?;
     }
     let view = VerifiedView::new(list, genesis, folder, &standing);
     let shown = if options.all { usize::MAX } else { SHOWN_MAX };

@@ -97,11 +97,11 @@ async fn matches(
     RawQuery(query): RawQuery,
     body: Body,
 ) -> Response {
-    let Ok(body) = to_bytes(body, BODY_MAX_BYTES).await else { return refused(&Refusal::TooLarge) };
+    let Ok(body) = to_bytes(body, BODY_MAX_BYTES).await else { return refusal_response(&Refusal::TooLarge) };
     let served = served.borrow().clone();
     let work = move || match served.service.matches(&dataset, &query.unwrap_or_default(), &body, &served.faults()) {
         Ok(matches) => answer(StatusCode::OK, &matches),
-        Err(refusal) => refused(&refusal),
+        Err(refusal) => refusal_response(&refusal),
     };
     tokio::task::spawn_blocking(work).await.unwrap_or_else(|_| StatusCode::INTERNAL_SERVER_ERROR.into_response())
 }
@@ -113,11 +113,11 @@ async fn entity(State(served): ServedListsState, Path(id): Path<String>, RawQuer
         Ok(EntityResponse::MergedInto(id)) => {
             Redirect::permanent(format!("/entities/{id}?{query}").trim_end_matches('?')).into_response()
         }
-        Err(refusal) => refused(&refusal),
+        Err(refusal) => refusal_response(&refusal),
     }
 }
 
-fn refused(refusal: &Refusal) -> Response {
+fn refusal_response(refusal: &Refusal) -> Response {
     let detail = refusal.to_string();
     let status = match refusal {
         Refusal::NotChecked { causes, responses } => {
