@@ -194,7 +194,7 @@ fn body<'a>(
                         let (rows, is_more) = add(&mut text, &all, left(written));
                         is_cut = is_more;
                         let (text_size, crc32) = (text.len() as u64, crc32fast::hash(text.as_bytes()));
-                        let bytes = stored(text, formatting, false)?;
+                        let bytes = compress_piece(text, formatting, false)?;
                         Part::New(bytes, Some(SheetPiece { rows, text_size, crc32 }))
                     }
                 };
@@ -218,7 +218,7 @@ fn body<'a>(
     told().for_each(|piece| crc.combine(&crc32fast::Hasher::new_with_initial_len(piece.crc32, piece.text_size)));
     crc.update(tail.as_bytes());
     let text_size = (head.len() + tail.len()) as u64 + told().map(|piece| piece.text_size).sum::<u64>();
-    let (head, tail) = (stored(head, formatting, false)?, stored(tail, formatting, true)?);
+    let (head, tail) = (compress_piece(head, formatting, false)?, compress_piece(tail, formatting, true)?);
     let size = (head.len() + tail.len()) as u64 + pieces.iter().map(Part::size).sum::<u64>();
     let about = PartMetadata { is_deflated: formatting.is_compressed, crc32: crc.finalize(), size, text_size };
     Ok(Body { about, head, pieces, tail, is_cut })
@@ -226,7 +226,7 @@ fn body<'a>(
 
 /// The bytes of a sheet's piece in the archive. Each piece is compressed alone and ends at a byte boundary, so that it can be replaced (RFC
 /// 1951).
-fn stored(text: String, formatting: &Formatting, is_last: bool) -> io::Result<Vec<u8>> {
+fn compress_piece(text: String, formatting: &Formatting, is_last: bool) -> io::Result<Vec<u8>> {
     if !formatting.is_compressed {
         return Ok(text.into_bytes());
     }
@@ -405,9 +405,11 @@ mod tests {
             too_many: "",
         };
         let text: String = (0..2_000).map(|n| format!("{} row of {}\n", n * 7919 % 1009, n % 13)).collect();
-        let pieces =
-            [stored(text.clone(), &formatting, false).unwrap(), stored(text.clone(), &formatting, true).unwrap()]
-                .concat();
+        let pieces = [
+            compress_piece(text.clone(), &formatting, false).unwrap(),
+            compress_piece(text.clone(), &formatting, true).unwrap(),
+        ]
+        .concat();
         assert_eq!(miniz_oxide::inflate::decompress_to_vec(&pieces).unwrap(), text.repeat(2).into_bytes());
         assert_eq!(format!("{:08x}", crc32fast::hash(&pieces)), "3e310b3a");
     }

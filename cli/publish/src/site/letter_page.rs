@@ -90,7 +90,7 @@ pub(crate) fn divide_by_letters(mut entries: Vec<SortedEntry<'_>>, count: usize)
 
 fn add<'a>(prefix: String, entries: &[SortedEntry<'a>], count: usize, pages: &mut Vec<LetterPage<'a>>) {
     if count <= PAGE_MAX_ENTRIES || prefix.len() >= PREFIX_MAX_LETTERS {
-        let divided = divided(entries);
+        let divided = paginate(entries);
         let of = divided.len();
         let page = |(number, entries)| LetterPage { prefix: prefix.clone(), number, of, entries, below: Vec::new() };
         pages.extend((1..).zip(divided).map(page));
@@ -115,7 +115,7 @@ fn add<'a>(prefix: String, entries: &[SortedEntry<'a>], count: usize, pages: &mu
 }
 
 /// The entries that are shown on each page. There is at least one page.
-fn divided<'a>(entries: &[SortedEntry<'a>]) -> Vec<Vec<&'a PublicEntry>> {
+fn paginate<'a>(entries: &[SortedEntry<'a>]) -> Vec<Vec<&'a PublicEntry>> {
     let (mut pages, mut page, mut bytes) = (Vec::new(), Vec::new(), 0);
     for sorted in entries {
         bytes += sorted.bytes;
