@@ -103,7 +103,7 @@ impl Decisions {
         for mut line in lines {
             if known.is_changed_by(kind, &line) || (line.says(kind) == Some(true) && repeatable.contains(&line.alert)) {
                 line.seal = Some(seal(key, chain, &line));
-                chain = chained(chain, &line);
+                chain = chain_hash(chain, &line);
                 text.extend(canonical::to_vec(&line).into_iter().chain(*b"\n"));
                 known.apply(kind, line.clone());
                 added.push(line);
@@ -163,7 +163,7 @@ impl Decisions {
             if read.seal.is_some_and(|found| found != seal(key, chain, &read)) {
                 return Err(DecisionsError::Edited { path, line });
             }
-            chain = chained(chain, &read);
+            chain = chain_hash(chain, &read);
             self.apply(kind, read);
         }
         match named.iter().find(|(_, seals)| seals.of(kind).is_some_and(|seal| !self.seals.contains(&seal))) {
@@ -216,6 +216,6 @@ fn seal(key: &ReceiptKey, before: Hex32, line: &Decision) -> Hex32 {
     key.hash("decision", &(before, Decision { seal: None, ..line.clone() }))
 }
 
-fn chained(before: Hex32, line: &Decision) -> Hex32 {
+fn chain_hash(before: Hex32, line: &Decision) -> Hex32 {
     Hex32(comity_core::sha256(&canonical::to_vec(&(before, line))))
 }

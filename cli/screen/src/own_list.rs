@@ -31,12 +31,12 @@ impl List {
     pub fn read(file: &ListFile, now: Timestamp) -> Result<Self, CustomersError> {
         match file.format {
             ListFormat::Official(format) => Ok(Self::official(format, file, now)?),
-            ListFormat::Spreadsheet => own(file, now),
+            ListFormat::Spreadsheet => read_own_list(file, now),
         }
     }
 }
 
-fn own(file: &ListFile, now: Timestamp) -> Result<List, CustomersError> {
+fn read_own_list(file: &ListFile, now: Timestamp) -> Result<List, CustomersError> {
     let before = FileTimes::of(&file.files());
     let hints = Hints { encoding: file.encoding, ..Hints::default() };
     let mut rows = CustomerFile::open(&file.path, &[], &ColumnMap::default(), &hints, &Progress::default())?;

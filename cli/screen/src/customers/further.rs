@@ -67,10 +67,10 @@ pub(super) fn cells(layout: &Layout, row: &[String], read: &RowReading<'_>) -> V
     }
     cells.extend(lines(layout, row));
     cells.extend(neighbours(layout, row));
-    cells.extend(layout.name_parts.iter().filter_map(|places| filled(layout, row, places.iter().copied())));
+    cells.extend(layout.name_parts.iter().filter_map(|places| join_filled_cells(layout, row, places.iter().copied())));
     if layout.columns.is_empty() {
         // Without a header, any cells may be the lines of one text.
-        cells.extend(filled(layout, row, 0..row.len()));
+        cells.extend(join_filled_cells(layout, row, 0..row.len()));
     }
     cells
 }
@@ -101,7 +101,7 @@ fn reading(column: &LayoutColumn, text: &str, party: Option<&Party>) -> Option<C
 }
 
 /// These cells as one text, if several of them are filled.
-fn filled(layout: &Layout, row: &[String], places: impl Iterator<Item = usize>) -> Option<FurtherCell> {
+fn join_filled_cells(layout: &Layout, row: &[String], places: impl Iterator<Item = usize>) -> Option<FurtherCell> {
     let filled = Vec::from_iter(places.filter(|at| row.get(*at).is_some_and(|text| !text.is_empty())));
     (filled.len() > 1).then(|| joined(layout, row, &filled, CellTextStatus::Lines))
 }

@@ -36,11 +36,11 @@ pub(super) fn layout(sample: &Grid, columns: &[HeaderColumn], hints: &Hints) -> 
             is_bare: column.field.is_none_or(|of| of.role.is_none()),
             is_owner_unsure: !table.says_whose(column),
             day_order: is_date.then(|| sample.day_order(column.at, hints)).flatten(),
-            suggested: suggested(column, content, &name_parts),
+            suggested: suggested_searches(column, content, &name_parts),
         };
         resolved.insert(column.at, laid_out);
     }
-    let numbered = numbered(columns).into_iter().map(|lines| {
+    let numbered = numbered_groups(columns).into_iter().map(|lines| {
         let names: Vec<ColumnName> = lines.iter().map(|line| column_name(sample, line)).collect();
         (lines.iter().map(|line| line.at).collect(), Arc::new(ColumnName::joined(names.iter())))
     });
@@ -137,7 +137,11 @@ fn column_name(sample: &Grid, column: &HeaderColumn) -> ColumnName {
     ColumnName { column: letters(column.at), header }
 }
 
-fn suggested(column: &HeaderColumn, content: ColumnMeaning, name_parts: &BTreeSet<Vec<usize>>) -> SuggestedSearches {
+fn suggested_searches(
+    column: &HeaderColumn,
+    content: ColumnMeaning,
+    name_parts: &BTreeSet<Vec<usize>>,
+) -> SuggestedSearches {
     if content == ColumnMeaning::Declared(Field::Ignore) {
         return SuggestedSearches::default();
     }
@@ -154,7 +158,7 @@ fn suggested(column: &HeaderColumn, content: ColumnMeaning, name_parts: &BTreeSe
 }
 
 /// The groups of columns whose headers differ only in their numbers, each in the order of these.
-fn numbered(columns: &[HeaderColumn]) -> Vec<Vec<&HeaderColumn>> {
+fn numbered_groups(columns: &[HeaderColumn]) -> Vec<Vec<&HeaderColumn>> {
     let mut groups = BTreeMap::<String, Vec<(u32, &HeaderColumn)>>::new();
     let may_be_text = |field: Field| matches!(field, Field::Text | Field::Account | Field::Varies) || field.is_id();
     for column in columns.iter().filter(|column| column.field.is_none_or(|it| may_be_text(it.field))) {
