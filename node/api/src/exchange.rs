@@ -170,8 +170,10 @@ impl Stream {
             .await
             .map_err(|_| ExchangeProblem::Closed)?;
         let answers = tokio::time::timeout(CALL_TIMEOUT, client.exchange(ReceiverStream::new(outgoing))).await;
-        let answers =
-            answers.map_err(|_| ExchangeProblem::NoAnswer)?.map_err(|status| self.refused(&status))?.into_inner();
+        let answers = answers
+            .map_err(|_| ExchangeProblem::NoAnswer)?
+            .map_err(|status| self.problem_of_refusal(&status))?
+            .into_inner();
         let (verified, to_store) = mpsc::channel(PAGES_AHEAD);
         // The next page is verified while this one is stored.
         tokio::select! {
@@ -192,7 +194,7 @@ impl Stream {
         loop {
             let next =
                 tokio::time::timeout(SILENCE_MAX, answers.message()).await.map_err(|_| ExchangeProblem::TimedOut)?;
-            let Some(next) = next.map_err(|status| self.refused(&status))? else { return Ok(()) };
+            let Some(next) = next.map_err(|status| self.problem_of_refusal(&status))? else { return Ok(()) };
             match next.message {
                 Some(Answer::Page(page)) => {
                     self.node.exchange.note_heard(self.partner, false);
@@ -279,7 +281,7 @@ impl Stream {
     }
 
     /// The problem of a refusal. Also notes if it was the cursor that was rejected.
-    fn refused(&self, status: &Status) -> ExchangeProblem {
+    fn problem_of_refusal(&self, status: &Status) -> ExchangeProblem {
         let violations = status.get_error_details().bad_request().map(|bad| bad.field_violations.clone());
         if violations.into_iter().flatten().any(|violation| violation.field == "cursor") {
             self.cursor_rejected.store(true, Ordering::Relaxed);

@@ -89,7 +89,7 @@ impl Repeatable {
             let Some(RequestId { text, digest }) = request_id else { return act(node, author).await };
             let start = node.begin_call(&author, text).await.map_err(status::of)?;
             match start {
-                CallStart::Answered(before) => answered(before, digest),
+                CallStart::Answered(before) => decode_stored_answer(before, digest),
                 CallStart::New(guard) => {
                     let answer = act(node, author).await?;
                     guard.answered(digest, answer.encode_to_vec()).await;
@@ -115,7 +115,10 @@ impl Repeatable {
 }
 
 /// Decodes the stored answer to the same request.
-pub(crate) fn answered<A: prost::Message + Default>(before: AnsweredBefore, digest: Hex32) -> Result<A, Status> {
+pub(crate) fn decode_stored_answer<A: prost::Message + Default>(
+    before: AnsweredBefore,
+    digest: Hex32,
+) -> Result<A, Status> {
     let answer = before.answer(digest).map_err(status::of)?;
     A::decode(answer.as_slice()).map_err(|_| status::handler_failed())
 }

@@ -262,7 +262,7 @@ impl AccessLayerState {
 
     /// Whether the call may reach its handler.
     fn admit(&self, row: Option<&'static Rpc>, info: &ConnectionInfo, path: &str) -> Result<&'static Rpc, Status> {
-        let rpc = row.ok_or_else(|| status::unlisted(self.listener, &bounded(path)))?;
+        let rpc = row.ok_or_else(|| status::unknown_method(self.listener, &bounded(path)))?;
         let now = comity_system::now();
         // An open connection outlives the certificate and the roster with which it began.
         info.peer.check_again(&self.trust.load(), now).map_err(|e| status::certificate_lapsed(&e.to_string()))?;
@@ -328,10 +328,11 @@ impl AccessLayerState {
         S::Future: Send,
     {
         let rpc = call.rpc;
-        let reading = match rpc.reads_list.then(|| read_consistency::asked(request.headers())).transpose() {
-            Ok(reading) => reading,
-            Err(refusal) => return refusal.into_http(),
-        };
+        let reading =
+            match rpc.reads_list.then(|| read_consistency::requested_consistency(request.headers())).transpose() {
+                Ok(reading) => reading,
+                Err(refusal) => return refusal.into_http(),
+            };
         // Refused rather than queued: a queue would only grow under load, and the caller knows best whether to wait.
         let share = self.share(call.caller.peer.member);
         let Ok(_permit) = share.try_acquire() else { return status::too_busy().into_http() };

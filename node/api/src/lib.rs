@@ -53,4 +53,4 @@ pub use revocations::Revocations;
 pub use roster::{follow_roster, trust_roster};
 pub use roster_fetching::fetch_rosters_forever;
 pub use serve::{ListenerLimits, ListenerParts};
-pub use witnessing::{confirm_late, confirm_log, offer_head_with_timeout, witness_forever};
+pub use witnessing::{confirm_log, offer_head_with_timeout, retry_log_confirmation, witness_forever};

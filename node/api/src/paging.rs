@@ -17,7 +17,7 @@ pub(crate) const PAGE_MAX: usize = 1_000;
 const SCANNED_MAX: usize = 1_000;
 
 /// An access record names only so many records, so no page has more.
-pub(crate) fn limited(page_size: i32) -> i32 {
+pub(crate) fn clamp_page_size(page_size: i32) -> i32 {
     if page_size == 0 { PAGE_MAX as i32 } else { page_size }
 }
 
@@ -58,7 +58,7 @@ where
 /// call scans a limited number of items, so a page may be short or empty although more follow.
 ///
 /// `read(after, count)` returns up to `count` items after a key.
-pub(crate) async fn wanted<T, K, Fut>(
+pub(crate) async fn read_matching_page<T, K, Fut>(
     size: usize,
     mut after: Option<K>,
     read: impl Fn(Option<K>, usize) -> Fut,
@@ -151,7 +151,7 @@ mod tests {
                 seen.set(seen.get() + found.len());
                 ready(Ok(found))
             };
-            let (page, next) = wanted(size, after, read, |n| *n, is_wanted).await.unwrap();
+            let (page, next) = read_matching_page(size, after, read, |n| *n, is_wanted).await.unwrap();
             assert!(page.len() <= size);
             all.extend(page);
             looked_at.push(seen.get());

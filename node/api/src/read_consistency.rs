@@ -26,7 +26,7 @@ pub(crate) enum ReadConsistency {
 }
 
 /// What a call asks for.
-pub(crate) fn asked(headers: &HeaderMap) -> Result<ReadConsistency, Status> {
+pub(crate) fn requested_consistency(headers: &HeaderMap) -> Result<ReadConsistency, Status> {
     match headers.get(READ_HEADER).map(HeaderValue::as_bytes) {
         None => Ok(ReadConsistency::Linearizable),
         Some(b"stale") => Ok(ReadConsistency::Stale),
@@ -61,9 +61,9 @@ mod tests {
         let with = |value: &'static str| {
             let mut headers = HeaderMap::new();
             headers.insert(READ_HEADER, HeaderValue::from_static(value));
-            asked(&headers)
+            requested_consistency(&headers)
         };
-        assert_eq!(asked(&HeaderMap::new()).unwrap(), ReadConsistency::Linearizable);
+        assert_eq!(requested_consistency(&HeaderMap::new()).unwrap(), ReadConsistency::Linearizable);
         assert_eq!(with("stale").unwrap(), ReadConsistency::Stale);
         assert_eq!(with("anything").unwrap_err().code(), tonic::Code::InvalidArgument);
     }

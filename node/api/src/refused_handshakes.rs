@@ -67,7 +67,7 @@ pub(crate) async fn record_refused(
         };
         let kind = (handshake.remote.ip().to_string(), handshake.reason, handshake.presented);
         if let Some(record) = gathered.refused(kind.clone(), listener, |bytes| quota.take(bytes))
-            && !written(&node, record).await
+            && !try_write(&node, record).await
         {
             gathered.add_back(kind, 1);
         }
@@ -77,13 +77,13 @@ pub(crate) async fn record_refused(
 async fn write_all(node: &Node, listener: Listener, gathered: &mut UnwrittenRefusals, quota: &RefusedHandshakeQuota) {
     for (kind, record) in gathered.flush(listener, |bytes| quota.take(bytes)) {
         let count = record.count;
-        if !written(node, record).await {
+        if !try_write(node, record).await {
             gathered.add_back(kind, count);
         }
     }
 }
 
-async fn written(node: &Node, record: AccessRecord) -> bool {
+async fn try_write(node: &Node, record: AccessRecord) -> bool {
     let written = node.access_log.record_access(record).await;
     if let Err(error) = &written {
         tracing::error!(%error, "a refused handshake could not be recorded yet");

@@ -80,7 +80,7 @@ pub(crate) fn may_have_taken_effect(status: Status) -> Status {
 }
 
 /// Like [`of`], for a field that has another name in the request than in the use case.
-pub(crate) fn renamed(error: AppError, field: &str, name: &str) -> Status {
+pub(crate) fn with_field_name(error: AppError, field: &str, name: &str) -> Status {
     match error {
         AppError::Invalid(violations) => invalid(&violations.renamed(field, name)),
         other => of(other),
@@ -147,7 +147,7 @@ pub(crate) fn not_serving(state: &ServingState, listener: Listener) -> Status {
     }
 }
 
-pub(crate) fn unlisted(listener: Listener, path: &str) -> Status {
+pub(crate) fn unknown_method(listener: Listener, path: &str) -> Status {
     status(
         Code::Unimplemented,
         Reason::MethodUnknown,

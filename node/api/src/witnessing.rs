@@ -70,7 +70,7 @@ pub async fn confirm_log(node: &Arc<Node>) -> Result<(), AppError> {
 }
 
 /// After an unconfirmed start, keeps asking until enough members have answered.
-pub async fn confirm_late(node: Arc<Node>, shutdown: CancellationToken) {
+pub async fn retry_log_confirmation(node: Arc<Node>, shutdown: CancellationToken) {
     while node.rollback_check.unconfirmed().is_some() {
         let asked = async {
             ask_unheard(&node).await;
@@ -108,7 +108,7 @@ async fn ask(node: &Arc<Node>, members: Vec<MemberId>) {
         let channel = node.agreed_list.consensus().channel(member);
         let request = v1::GetWitnessedRequest { federation: node.members.genesis().federation().0.to_vec() };
         answers.spawn(async move {
-            let answer = async { client(channel)?.get_witnessed(timed(request)).await };
+            let answer = async { client(channel)?.get_witnessed(with_timeout(request)).await };
             (member, answer.await)
         });
     }
@@ -282,7 +282,7 @@ async fn offer_to(
             openings: offer.openings.into_iter().map(opening).collect(),
         };
         let channel = node.agreed_list.consensus().channel(member);
-        let answer = async { client(channel)?.add_checkpoint(timed(request)).await };
+        let answer = async { client(channel)?.add_checkpoint(with_timeout(request)).await };
         let answer = answer.await.map_err(|status| problem(&status))?.into_inner();
         if !answer.cosigned.is_empty() {
             let taken = node.rollback_check.take_cosignature(member, voter, &mut note, &answer.cosigned);
@@ -325,7 +325,7 @@ fn client(channel: Option<Channel>) -> Result<WitnessServiceClient<Channel>, Sta
     channel.map(WitnessServiceClient::new).ok_or_else(|| Status::unavailable("no way to it is known"))
 }
 
-fn timed<T>(message: T) -> Request<T> {
+fn with_timeout<T>(message: T) -> Request<T> {
     let mut request = Request::new(message);
     request.set_timeout(ANSWER_TIMEOUT);
     request

@@ -53,7 +53,7 @@ const fn wire_state(standing: RecordStanding) -> v1::RecordState {
 }
 
 /// A state; `None` if it is unspecified.
-pub(crate) fn standing(field: &str, number: i32) -> Result<Option<RecordStanding>, Status> {
+pub(crate) fn parse_standing(field: &str, number: i32) -> Result<Option<RecordStanding>, Status> {
     use v1::RecordState as Wire;
     Ok(Some(match Wire::try_from(number) {
         Ok(Wire::Unspecified) => return Ok(None),
@@ -72,7 +72,7 @@ pub(crate) fn standing(field: &str, number: i32) -> Result<Option<RecordStanding
     }))
 }
 
-pub(crate) fn reached(reached: ReleasePreview) -> v1::Reached {
+pub(crate) fn release_preview(reached: ReleasePreview) -> v1::Reached {
     v1::Reached {
         party: reached.party.to_string(),
         record: reached.record.to_string(),

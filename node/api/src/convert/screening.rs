@@ -46,7 +46,7 @@ pub(crate) fn customer(request: v1::ScreenNameRequest) -> Result<(Customer, Vec<
     Ok((customer, unread.into_iter().flatten().map(str::to_owned).collect()))
 }
 
-pub(crate) fn screened(screened: ScreeningResult, unread: Vec<String>) -> v1::ScreenNameResponse {
+pub(crate) fn screening_response(screened: ScreeningResult, unread: Vec<String>) -> v1::ScreenNameResponse {
     let hit = |ScreenedHit { record, primary_name, is_former, hit }| v1::ScreeningHit {
         record: record.to_string(),
         primary_name,

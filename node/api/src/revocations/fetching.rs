@@ -9,7 +9,7 @@ use comity_proto::v1;
 use comity_proto::v1::line_service_client::LineServiceClient;
 use tokio::time::{Instant, timeout};
 
-use super::versions::{OfferedList, VERSIONS_MAX, id_of, named};
+use super::versions::{OfferedList, VERSIONS_MAX, id_of, list_version};
 use super::{Revocations, now};
 
 /// How long a fetch waits for another one. It is short, so that a partner that never answers cannot keep a list from this node.
@@ -65,7 +65,7 @@ impl Revocations {
         let mut client = LineServiceClient::new(self.0.node.agreed_list.consensus().channel(partner)?);
         let request = v1::FetchRevocationListsRequest {
             federation: self.federation(),
-            lists: wanted.iter().map(|list| named(list.id)).collect(),
+            lists: wanted.iter().map(|list| list_version(list.id)).collect(),
         };
         let Ok(Ok(answer)) = timeout(FETCH_TIMEOUT, client.fetch_revocation_lists(request)).await else {
             tracing::warn!(%partner, "its newer revocation lists could not be fetched: trying again");

@@ -30,10 +30,10 @@ impl Versions {
 }
 
 pub(crate) fn version_of(list: &RevocationList) -> v1::RevocationListVersion {
-    v1::RevocationListVersion { root: list.root.0.to_vec(), number: list.number.to_string(), ..named(list.id()) }
+    v1::RevocationListVersion { root: list.root.0.to_vec(), number: list.number.to_string(), ..list_version(list.id()) }
 }
 
-pub(crate) fn named(id: ListId) -> v1::RevocationListVersion {
+pub(crate) fn list_version(id: ListId) -> v1::RevocationListVersion {
     let scope = id.scope.map(|scope| scope.0.to_vec()).unwrap_or_default();
     v1::RevocationListVersion {
         member: id.member.to_string(),

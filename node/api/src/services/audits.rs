@@ -181,7 +181,7 @@ impl v1::audit_service_server::AuditService for Audits {
         let ids = self.node.ballots.reader.audited_ids(&request.get_ref().id);
         let is_case = request.get_ref().id.parse::<EntryId>().is_ok();
         let mut answer = v1::GetAuditedBallotsResponse::default();
-        for id in ids.map_err(|error| status::renamed(error, "ballot", "id"))? {
+        for id in ids.map_err(|error| status::with_field_name(error, "ballot", "id"))? {
             match id {
                 CaseId::Ballot(ballot) => answer.ballots.push(ballot.to_string()),
                 CaseId::Proposal(proposal) if !is_case => answer.proposal = proposal.to_string(),

@@ -14,7 +14,7 @@ use crate::caller::AccessScope;
 use crate::caller::context;
 use crate::convert;
 use crate::idempotency::Repeatable;
-use crate::paging::wanted;
+use crate::paging::read_matching_page;
 use crate::services::service::service;
 use crate::status;
 
@@ -26,7 +26,7 @@ const PROPOSALS_MAX: usize = 200;
 const PAGE_TEXTS_MAX_BYTES: usize = 1024 * 1024;
 
 /// Notes a new approval and its resource for the access record, and returns it.
-fn asked(view: ApprovalView, scope: &AccessScope) -> Response<v1::Approval> {
+fn approval_response(view: ApprovalView, scope: &AccessScope) -> Response<v1::Approval> {
     scope.touch(AccessedResource::resource(view.action.resource()));
     super::pending::pending(view, scope)
 }
@@ -98,7 +98,8 @@ impl v1::ballot_service_server::BallotService for Ballots {
             is_on_proposal && is_so && has_name() && (!request.missed_only || is_missed())
         };
         let read = |below, count| self.node.ballots.reader.ballots(open_only, below, count);
-        let (found, next) = wanted(size, below, read, |view| view.ballot.leaf, is_wanted).await.map_err(status::of)?;
+        let (found, next) =
+            read_matching_page(size, below, read, |view| view.ballot.leaf, is_wanted).await.map_err(status::of)?;
         if request.with_texts {
             return Ok(Response::new(self.with_texts(found, next, &scope).await?));
         }
@@ -121,7 +122,7 @@ impl v1::ballot_service_server::BallotService for Ballots {
     async fn get_ballot(&self, request: Request<v1::GetBallotRequest>) -> Result<Response<v1::Ballot>, Status> {
         let (caller, scope) = context(&request)?;
         let found = self.node.ballots.reader.ballot_view(&request.into_inner().id).await;
-        let found = found.map_err(|error| status::renamed(error, "ballot", "id"))?;
+        let found = found.map_err(|error| status::with_field_name(error, "ballot", "id"))?;
         let cautions =
             self.node.ballots.cautions.cautions_of_ballot(&caller.peer.id, &found).await.map_err(status::of)?;
         Ok(self
@@ -139,7 +140,7 @@ impl v1::ballot_service_server::BallotService for Ballots {
             .request_once(self.node.ballots.requests.request_vote(&caller.peer.id, &ballot, choice, reason, correct))
             .await
             .map_err(status::of)?;
-        Ok(asked(view, &scope))
+        Ok(approval_response(view, &scope))
     }
 
     async fn table_motion(&self, request: Request<v1::TableMotionRequest>) -> Result<Response<v1::Approval>, Status> {
@@ -148,7 +149,7 @@ impl v1::ballot_service_server::BallotService for Ballots {
         let v1::TableMotionRequest { motion_json, statement, .. } = request.into_inner();
         let ask = self.node.ballots.requests.request_motion(&caller.peer.id, &motion_json, statement);
         let view = call.request_once(ask).await.map_err(status::of)?;
-        Ok(asked(view, &scope))
+        Ok(approval_response(view, &scope))
     }
 
     async fn acknowledge_ballot(
@@ -181,7 +182,7 @@ impl v1::ballot_service_server::BallotService for Ballots {
             .request_once(self.node.ballots.requests.request_hold(&caller.peer.id, &ballot, reason))
             .await
             .map_err(status::of)?;
-        Ok(asked(view, &scope))
+        Ok(approval_response(view, &scope))
     }
 
     async fn extend_hold(&self, request: Request<v1::ExtendHoldRequest>) -> Result<Response<v1::Approval>, Status> {
@@ -193,17 +194,19 @@ impl v1::ballot_service_server::BallotService for Ballots {
             .request_once(self.node.ballots.requests.request_hold_extension(&caller.peer.id, &ballot, holder))
             .await
             .map_err(status::of)?;
-        Ok(asked(view, &scope))
+        Ok(approval_response(view, &scope))
     }
 
     async fn lift_hold(&self, request: Request<v1::LiftHoldRequest>) -> Result<Response<v1::Approval>, Status> {
         let (caller, scope) = context(&request)?;
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let view = call
-            .request_once(self.node.ballots.requests.request_hold_lifting(&caller.peer.id, &request.into_inner().ballot))
+            .request_once(
+                self.node.ballots.requests.request_hold_lifting(&caller.peer.id, &request.into_inner().ballot),
+            )
             .await
             .map_err(status::of)?;
-        Ok(asked(view, &scope))
+        Ok(approval_response(view, &scope))
     }
 
     async fn object(&self, request: Request<v1::ObjectRequest>) -> Result<Response<v1::Approval>, Status> {
@@ -214,7 +217,7 @@ impl v1::ballot_service_server::BallotService for Ballots {
             .request_once(self.node.ballots.requests.request_objection(&caller.peer.id, &ballot, reason))
             .await
             .map_err(status::of)?;
-        Ok(asked(view, &scope))
+        Ok(approval_response(view, &scope))
     }
 
     async fn withdraw_ballot(
@@ -227,7 +230,7 @@ impl v1::ballot_service_server::BallotService for Ballots {
             .request_once(self.node.ballots.requests.request_withdrawal(&caller.peer.id, &request.into_inner().ballot))
             .await
             .map_err(status::of)?;
-        Ok(asked(view, &scope))
+        Ok(approval_response(view, &scope))
     }
 }
 

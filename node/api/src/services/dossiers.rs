@@ -87,7 +87,7 @@ impl v1::dossier_service_server::DossierService for Dossiers {
         let all =
             self.node.dossiers.dossier_omissions(person, &found.approval, &selection).await.map_err(status::of)?;
         let named = BTreeSet::from_iter(selection.records());
-        let asked = (paging::limited(request.page_size), request.page_token.as_str());
+        let asked = (paging::clamp_page_size(request.page_size), request.page_token.as_str());
         let (page, next_page_token) = paging::page(all, asked, |it| (named.contains(&it.id), it.id))?;
         scope.touch_all(page.iter().map(|it| AccessedResource::record(it.id, Some(it.version)).by("title")));
         let records = page.into_iter().map(|it| v1::OmittedRecord {
@@ -110,7 +110,7 @@ impl v1::dossier_service_server::DossierService for Dossiers {
         let only: Option<EntryId> = parse_optional("entry", &request.entry)?;
         let is_wanted = |_: &str, entry: &EntryId| only.as_ref().is_none_or(|only| only == entry);
         let all = self.node.dossiers.dossiers(&caller.peer.id, &is_wanted).await.map_err(status::of)?;
-        let asked = (paging::limited(request.page_size), request.page_token.as_str());
+        let asked = (paging::clamp_page_size(request.page_size), request.page_token.as_str());
         let (page, next_page_token) = paging::page(all, asked, |it| (it.requested, it.approval.clone()))?;
         scope.touch_all(page.iter().map(|it| AccessedResource::resource(&it.approval)));
         Ok(Response::new(v1::ListDossiersResponse {

@@ -20,7 +20,7 @@ use tonic::{Request, Response, Status, Streaming};
 
 use crate::caller::context;
 use crate::convert::{self, parse, parse_optional};
-use crate::idempotency::{Repeatable, answered, run_to_completion};
+use crate::idempotency::{Repeatable, decode_stored_answer, run_to_completion};
 use crate::paging::{page, position};
 use crate::services::chunks::{Answers, within};
 use crate::services::import_stream::{WholeList, cut_short, digest_of};
@@ -59,7 +59,7 @@ impl v1::import_service_server::ImportService for Imports {
         let guard = match call.begin_stream().await? {
             None => None,
             Some(CallStart::Answered(before)) => {
-                return Ok(Response::new(answered(before, digest_of(first, messages).await?)?));
+                return Ok(Response::new(decode_stored_answer(before, digest_of(first, messages).await?)?));
             }
             Some(CallStart::New(guard)) => Some(guard),
         };

@@ -9,7 +9,7 @@ use super::pending::pending;
 use crate::caller::context;
 use crate::convert::{self, parse_optional};
 use crate::idempotency::Repeatable;
-use crate::paging::{limited, page};
+use crate::paging::{clamp_page_size, page};
 use crate::services::records::{record_id, record_versions};
 use crate::services::service::service;
 use crate::status;
@@ -28,7 +28,7 @@ impl v1::inquiry_service_server::InquiryService for Inquiries {
         let mut found = self.node.inquiries.inquiries(&caller.peer.id).await.map_err(status::of)?;
         found.retain(|view| id.is_none_or(|id| view.record.id == id));
         let place = |view: &InquiryView| (view.due, view.record.id);
-        let (found, next_page_token) = page(found, (limited(page_size), &page_token), place)?;
+        let (found, next_page_token) = page(found, (clamp_page_size(page_size), &page_token), place)?;
         let inquiries = found.into_iter().map(|view| v1::Inquiry {
             record: Some(convert::record(view.record, &scope)),
             due: view.due.to_string(),
@@ -46,7 +46,7 @@ impl v1::inquiry_service_server::InquiryService for Inquiries {
         convert::page_size(page_size)?;
         let found = self.node.inquiries.fitting_records(&caller.peer.id, record_id("id", &id, &scope)?).await;
         let (found, next_page_token) =
-            page(found.map_err(status::of)?, (limited(page_size), &page_token), |record| record.id)?;
+            page(found.map_err(status::of)?, (clamp_page_size(page_size), &page_token), |record| record.id)?;
         let records = found.into_iter().map(|record| convert::record(record, &scope)).collect();
         Ok(Response::new(v1::ListRecordsResponse { records, next_page_token }))
     }

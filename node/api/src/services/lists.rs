@@ -19,7 +19,7 @@ use super::pending::pending;
 use crate::caller::{AccessScope, context};
 use crate::convert;
 use crate::idempotency::Repeatable;
-use crate::paging::{limited, page, wanted};
+use crate::paging::{clamp_page_size, page, read_matching_page};
 use crate::services::chunks::{Answers, chunks, whole_within, within};
 use crate::services::service::service;
 use crate::status;
@@ -138,7 +138,7 @@ impl v1::list_service_server::ListService for Lists {
         };
         let read = |after, count| self.node.agreed_list.entries_among(among, after, count);
         let (found, next) =
-            wanted(size, after, read, |view| view.entry.id.clone(), is_wanted).await.map_err(status::of)?;
+            read_matching_page(size, after, read, |view| view.entry.id.clone(), is_wanted).await.map_err(status::of)?;
         let entries = found.into_iter().map(|view| with_annulled(view, false, &naming, &scope)).collect();
         let next_page_token = next.map(|last| last.to_string()).unwrap_or_default();
         Ok(Response::new(v1::ListEntriesResponse { entries, next_page_token, status: Some(self.status()) }))
@@ -285,7 +285,7 @@ impl v1::list_service_server::ListService for Lists {
         } else {
             Ok(Vec::new())
         };
-        let asked = (limited(page_size), page_token.as_str());
+        let asked = (clamp_page_size(page_size), page_token.as_str());
         let place = |review: &ReviewReasonsView| (review.written, review.approval.clone());
         let (found, next_page_token) = page(found.map_err(status::of)?, asked, place)?;
         scope.touch_all(found.iter().map(|review| AccessedResource::resource(&review.approval).by("review_reasons")));

@@ -16,7 +16,7 @@ use tonic::{Request, Response, Status};
 use crate::caller::{AccessScope, context};
 use crate::convert::{self, parse};
 use crate::idempotency::Repeatable;
-use crate::paging::{limited, page};
+use crate::paging::{clamp_page_size, page};
 use crate::services::service::service;
 use crate::status;
 
@@ -115,7 +115,7 @@ impl v1::match_service_server::MatchService for Matches {
         scope.touch(AccessedResource::resource("official-lists").by("subjects"));
         let (customer, unread) = convert::screening::customer(request.into_inner())?;
         let found = self.node.official_lists.screen(customer).await.map_err(status::of)?;
-        Ok(Response::new(convert::screening::screened(found, unread)))
+        Ok(Response::new(convert::screening::screening_response(found, unread)))
     }
 
     async fn decide_match(
@@ -183,7 +183,9 @@ impl v1::match_service_server::MatchService for Matches {
         let found =
             self.node.official_lists.mixed_texts(&caller.peer.id, convert::parse_optional("about", &about)?).await;
         let (found, next_page_token) =
-            page(found.map_err(status::of)?, (limited(page_size), &page_token), |it: &MixedText| it.id.clone())?;
+            page(found.map_err(status::of)?, (clamp_page_size(page_size), &page_token), |it: &MixedText| {
+                it.id.clone()
+            })?;
         scope.touch_all(found.iter().map(|it| AccessedResource::resource(it.id.to_string())));
         let text = |MixedText { id, name, records }| v1::MixedText {
             id: id.to_string(),

@@ -42,7 +42,7 @@ impl v1::personal_data_service_server::PersonalDataService for PersonalData {
             false => self.node.holdings(person, name).await,
         };
         let held = held.map_err(status::of)?;
-        let (total, wanted) = (held.found.len() as u64, (paging::limited(page_size), page_token.as_str()));
+        let (total, wanted) = (held.found.len() as u64, (paging::clamp_page_size(page_size), page_token.as_str()));
         let (page, next_page_token) = paging::page(held.found, wanted, PersonalDataHit::key)?;
         scope.touch_all(page.iter().map(|it| AccessedResource::resource(&it.id).by("title")));
         let mut not_searched = inventory::not_searched();
@@ -70,7 +70,7 @@ impl v1::personal_data_service_server::PersonalDataService for PersonalData {
         let v1::PreviewErasureRequest { record, more_records } = request.into_inner();
         let record = record_id("record", &record, &scope)?;
         if !more_records.is_empty() {
-            let mut records = chosen("more_records", &more_records, &scope)?;
+            let mut records = parse_record_ids("more_records", &more_records, &scope)?;
             records.insert(record);
             let preview = self.node.approvals.preview_erasures(&caller.peer.id, &records).await.map_err(status::of)?;
             return Ok(Response::new(preview_of_many(preview)));
@@ -100,7 +100,7 @@ impl v1::personal_data_service_server::PersonalDataService for PersonalData {
         let (caller, scope) = context(&request)?;
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let v1::EraseRecordsRequest { records, reason, .. } = request.into_inner();
-        let records = chosen("records", &records, &scope)?;
+        let records = parse_record_ids("records", &records, &scope)?;
         let ask = self.node.recalls.request_erasures(&caller.peer.id, &records, reason);
         let asked = call.request_once(ask).await.map_err(status::of)?;
         Ok(pending(asked, &scope))
@@ -144,7 +144,7 @@ impl v1::personal_data_service_server::PersonalDataService for PersonalData {
     }
 }
 
-fn chosen(field: &'static str, ids: &[String], scope: &AccessScope) -> Result<BTreeSet<RecordId>, Status> {
+fn parse_record_ids(field: &'static str, ids: &[String], scope: &AccessScope) -> Result<BTreeSet<RecordId>, Status> {
     if ids.len() > BulkErasure::RECORDS_MAX {
         return Err(status::field(field, FieldProblem::TooMany { max: BulkErasure::RECORDS_MAX }));
     }

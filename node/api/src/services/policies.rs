@@ -47,7 +47,7 @@ fn parse_all<T: FromStr<Err: Display>>(field: &str, texts: &[String]) -> Result<
 }
 
 /// The answer to a request for several partners. The access log names each of their policies.
-fn requested(asked: ApprovalView, scope: &AccessScope) -> Response<v1::Approval> {
+fn approval_response(asked: ApprovalView, scope: &AccessScope) -> Response<v1::Approval> {
     scope.touch(AccessedResource::resource(&asked.approval.id));
     if let Action::Policy(action) = &asked.action {
         scope.touch_all(action.resources().into_iter().map(AccessedResource::resource));
@@ -170,7 +170,7 @@ impl v1::policy_service_server::PolicyService for Policies {
         let request = request.into_inner();
         let named: Vec<PartyOrGroup> = parse_all("parties", &request.parties)?;
         let asked = call.request_once(self.node.policies.request_policies(&caller.peer.id, &named, request.text)).await;
-        Ok(requested(asked.map_err(status::of)?, &scope))
+        Ok(approval_response(asked.map_err(status::of)?, &scope))
     }
 
     async fn list_party_groups(
@@ -229,7 +229,7 @@ impl v1::policy_service_server::PolicyService for Policies {
         let name = group(&request.name, &scope)?;
         let parties: Vec<MemberId> = parse_all("parties", &request.parties)?;
         let asked = call.request_once(self.node.policies.ask_to_extend(&caller.peer.id, name, &parties)).await;
-        Ok(requested(asked.map_err(status::of)?, &scope))
+        Ok(approval_response(asked.map_err(status::of)?, &scope))
     }
 
     async fn decline_group_policy(
@@ -337,7 +337,7 @@ impl v1::policy_service_server::PolicyService for Policies {
         let (request, author) = (request.into_inner(), &caller.peer);
         let replaces = parse_optional("etag", &request.etag)?;
         let ask = async { self.node.pins.ask(&author.id, author.logged.key, &request.document, replaces) };
-        Ok(requested(call.request_once(ask).await.map_err(status::of)?, &scope))
+        Ok(approval_response(call.request_once(ask).await.map_err(status::of)?, &scope))
     }
 
     async fn get_pins(&self, request: Request<v1::GetPinsRequest>) -> Result<Response<v1::Pins>, Status> {

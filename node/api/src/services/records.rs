@@ -278,7 +278,7 @@ impl v1::record_service_server::RecordService for Records {
             },
             id_begins: request.id_begins.to_ascii_uppercase(),
             title: request.title,
-            standing: convert::standing("state", request.state)?,
+            standing: convert::parse_standing("state", request.state)?,
         };
         let page = self.node.records.reader.records(&caller.peer.id, &filter, &request.page_token, size).await;
         let page = page.map_err(status::of)?;
@@ -334,7 +334,7 @@ impl v1::record_service_server::RecordService for Records {
             .preview_share(&caller.peer.id, records, parties, until)
             .await
             .map_err(status::of)?;
-        let reached = found.reached.into_iter().map(convert::reached).collect();
+        let reached = found.reached.into_iter().map(convert::release_preview).collect();
         Ok(Response::new(v1::PreviewShareResponse { reached, cautions: convert::cautions(found.cautions) }))
     }
 

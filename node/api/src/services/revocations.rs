@@ -42,7 +42,7 @@ impl v1::revocation_service_server::RevocationService for RevocationLists {
         let submit = move |_, _| async move {
             let adding = revocations.clone();
             let added = tokio::task::spawn_blocking(move || adding.add(&list, None, removals)).await;
-            let added = added.map_err(|_| status::handler_failed())?.map_err(|error| refused(&error))?;
+            let added = added.map_err(|_| status::handler_failed())?.map_err(|error| refusal_status(&error))?;
             let lists = added.iter().map(|added| &added.list);
             scope.touch_all(
                 lists.map(|list| AccessedResource::resource(format!("revocations/{}/{}", list.member, list.number))),
@@ -101,7 +101,7 @@ fn info(list: &RevocationList) -> v1::RevocationListInfo {
     }
 }
 
-fn refused(error: &InvalidCrl) -> Status {
+fn refusal_status(error: &InvalidCrl) -> Status {
     let (field, problem) = match *error {
         InvalidCrl::Removes { .. } => ("allow_removals", FieldProblem::Required),
         InvalidCrl::NotNewer { .. } => ("list", FieldProblem::OutOfOrder),

@@ -33,7 +33,8 @@ impl v1::task_service_server::TaskService for Tasks {
         request: Request<v1::ListTasksRequest>,
     ) -> Result<Response<v1::ListTasksResponse>, Status> {
         let (caller, scope) = context(&request)?;
-        let is_stale_ok = read_consistency::asked(request.metadata().as_ref())? == ReadConsistency::Stale;
+        let is_stale_ok =
+            read_consistency::requested_consistency(request.metadata().as_ref())? == ReadConsistency::Stale;
         let v1::ListTasksRequest { page_size, page_token, kind, about, wait, ticked, case } = request.into_inner();
         let size = convert::limit("page_size", page_size, PAGE_MAX, PAGE_MAX)?;
         let after = (!page_token.is_empty()).then(|| canonical::from_slice(page_token.as_bytes()));

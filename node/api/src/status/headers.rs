@@ -21,8 +21,8 @@ const DESCRIPTION_MAX_BYTES: usize = 1_000;
 pub(super) fn violations(all: &Violations) -> (Vec<FieldViolation>, usize) {
     let (mut named, mut bytes) = (Vec::new(), 0);
     for violation in all.as_slice() {
-        let field = cut(&violation.field, FIELD_MAX_BYTES, char::len_utf8);
-        let description = cut(&violation.description, DESCRIPTION_MAX_BYTES, char::len_utf8);
+        let field = truncate_to_fit(&violation.field, FIELD_MAX_BYTES, char::len_utf8);
+        let description = truncate_to_fit(&violation.description, DESCRIPTION_MAX_BYTES, char::len_utf8);
         let code = violation.problem.to_raw();
         let arguments = code.arguments.iter().map(|(name, value)| name.len() + value.len() + ARGUMENT_OVERHEAD_BYTES);
         bytes +=
@@ -38,16 +38,16 @@ pub(super) fn violations(all: &Violations) -> (Vec<FieldViolation>, usize) {
 
 /// Shortens a message without violations.
 pub(super) fn message(text: &str) -> String {
-    cut(text, MESSAGE_MAX_BYTES, encoded_bytes)
+    truncate_to_fit(text, MESSAGE_MAX_BYTES, encoded_bytes)
 }
 
 /// Shortens the message that is sent with violations. `end` is appended and never shortened.
 pub(super) fn summary(text: &str, end: &str) -> String {
-    cut(text, SUMMARY_MAX_BYTES, encoded_bytes) + end
+    truncate_to_fit(text, SUMMARY_MAX_BYTES, encoded_bytes) + end
 }
 
 /// As much of a text as fits, with an ellipsis where something is missing.
-fn cut(text: &str, max_bytes: usize, bytes_of: fn(char) -> usize) -> String {
+fn truncate_to_fit(text: &str, max_bytes: usize, bytes_of: fn(char) -> usize) -> String {
     let mut bytes = 0;
     let end = text.char_indices().find(|(_, letter)| {
         bytes += bytes_of(*letter);

@@ -5,9 +5,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use comity_api::{
-    ListenerLimits, ListenerParts, LiveConnections, RefusedHandshakeQuota, Revocations, confirm_late, confirm_log,
+    ListenerLimits, ListenerParts, LiveConnections, RefusedHandshakeQuota, Revocations, confirm_log,
     cosign_digests_forever, cosign_forever, fetch_rosters_forever, follow_recalls, follow_roster, greet_forever,
-    offer_head_with_timeout, receive_from_partners, trust_roster, witness_forever,
+    offer_head_with_timeout, receive_from_partners, retry_log_confirmation, trust_roster, witness_forever,
 };
 use comity_app::{AppError, InternalError, Node, ServingState};
 use comity_core::messages::warning::Warning;
@@ -338,7 +338,7 @@ fn background(config: &Config, node: &Arc<Node>, shutdown: &CancellationToken, t
         let attest_every = Duration::from_secs(config.list.attest_interval_s);
         tasks.spawn(node.agreed_list.clone().attest_forever(attest_every, shutdown.clone()));
     }
-    tasks.spawn(confirm_late(Arc::clone(node), shutdown.clone()));
+    tasks.spawn(retry_log_confirmation(Arc::clone(node), shutdown.clone()));
     tasks.spawn(witness_forever(Arc::clone(node), node.access_log.checkpoint_interval(), shutdown.clone()));
 }
 
