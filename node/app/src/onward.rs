@@ -244,7 +244,8 @@ impl OnwardReleases {
         until: Option<Timestamp>,
     ) -> Result<(), AppError> {
         let proposed = ProposedChange::Share(Share { until, granted: true });
-        let mut reached = self.policies.reached(author, &[to], &[record], proposed, Inactive::GetsNothing).await?;
+        let mut reached =
+            self.policies.preview_releases(author, &[to], &[record], proposed, Inactive::GetsNothing).await?;
         let reached = reached.pop().ok_or(AppError::NotFound("record"))?;
         if reached.sees.is_some() {
             return Ok(());

@@ -27,7 +27,7 @@ impl ActionObstacle {
     }
 
     pub(crate) fn of_other_version(record: RecordId) -> Self {
-        Self::of_changed(record, changed(record))
+        Self::of_changed(record, record_changed_error(record))
     }
 
     /// The error of the first, with all that has changed. `Ok` if there is none.
@@ -39,7 +39,7 @@ impl ActionObstacle {
     }
 }
 
-pub(crate) fn changed(id: RecordId) -> AppError {
+pub(crate) fn record_changed_error(id: RecordId) -> AppError {
     AppError::Conflict {
         reason: Reason::VersionChanged,
         problem: format!("{id} has changed since you looked: see what it says now, then try again"),

@@ -18,7 +18,7 @@ use comity_core::messages::reason::Reason;
 use comity_store::records::{RecordError, RecordState, StoredRecord};
 
 use crate::error::{AppError, InternalError};
-use crate::plan::changed;
+use crate::plan::record_changed_error;
 
 /// How many rows are read from the store in one step for a page.
 pub(crate) const ROWS_PER_PAGE: usize = 200;
@@ -64,7 +64,7 @@ impl From<RecordError> for AppError {
         let problem = error.to_string();
         match error {
             RecordError::NotFound { id } | RecordError::NotOurs { id, .. } => Self::NotFound(id.kind().as_str()),
-            RecordError::Conflict { id, .. } => changed(id),
+            RecordError::Conflict { id, .. } => record_changed_error(id),
             RecordError::WrongState { .. } | RecordError::Kind { .. } | RecordError::WithdrawnAfterBackup { .. } => {
                 Self::Precondition { reason: Reason::RecordState, problem }
             }

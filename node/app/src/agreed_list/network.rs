@@ -48,7 +48,7 @@ impl KeptNetwork {
         let newer = consensus.read(|list| {
             let size = Some(list.public_log().size()).filter(|size| kept.size != Some(*size))?;
             let text = |entry: &Entry| (!list.is_without_text(&entry.id)).then_some(entry.public_part);
-            let entries = list.entries_after(None).map(|it| (it.id.clone(), standing(list, it), text(it)));
+            let entries = list.entries_after(None).map(|it| (it.id.clone(), link_target_status(list, it), text(it)));
             Some((size, entries.collect::<Vec<_>>()))
         });
         if let Some((size, entries)) = newer {
@@ -88,7 +88,7 @@ impl KeptNetwork {
     }
 }
 
-fn standing(list: &ListState, entry: &Entry) -> LinkTargetStatus {
+fn link_target_status(list: &ListState, entry: &Entry) -> LinkTargetStatus {
     match &entry.status {
         EntryStatus::Listed => LinkTargetStatus::Listed,
         _ if list.is_annulled(&entry.id) => LinkTargetStatus::Annulled,

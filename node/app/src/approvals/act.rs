@@ -26,7 +26,7 @@ impl Approvals {
             act.subject = self.subject_of_text(text).await?;
             act.motion = Some(motion);
         }
-        let text = list.read(|list| shown.entry_text(list));
+        let text = list.read(|list| shown.entry_text_digest(list));
         if let (true, Some(text)) = (act.subject.is_empty(), text) {
             act.subject = self.subject_of_text(text).await?;
         }

@@ -136,7 +136,7 @@ impl Approvals {
     }
 
     async fn text_of_entry(&self, shown: ShownAction<'_>) -> Result<Option<Value>, AppError> {
-        let digest = self.agreed_list.consensus().read(|list| shown.entry_text(list));
+        let digest = self.agreed_list.consensus().read(|list| shown.entry_text_digest(list));
         let Some(digest) = digest else { return Ok(None) };
         let text = self.agreed_list.public_bytes(digest).await?;
         if text.is_empty() { Ok(None) } else { json(&text).map(Some) }

@@ -136,7 +136,7 @@ impl Approvals {
             details.change = self.change(person, shown).await?;
         }
         let inactive = if shown.closed.is_none() { Inactive::AsIfActive } else { Inactive::GetsNothing };
-        details.reaches = self.reaches(person, shown, records, inactive).await?;
+        details.reaches = self.release_previews(person, shown, records, inactive).await?;
         if let Some(closed) = shown.closed.filter(|_| !details.reaches.is_empty()) {
             // Today's decision says what a partner got only if record and policy are those of that day.
             let policies = self.policies.versions_in_force().await?;
@@ -184,7 +184,7 @@ impl Approvals {
         }
         let found = self.agreed_list.consensus().read(|list| match &about.ballot {
             Some(ballot) => list.ballot(ballot).map(|b| (Some(b.motion.clone()), b.public_part)),
-            None => shown.entry_text(list).map(|text| (None, text)),
+            None => shown.entry_text_digest(list).map(|text| (None, text)),
         });
         if let Some((motion, digest)) = found {
             let text = self.agreed_list.public_bytes(digest).await?;

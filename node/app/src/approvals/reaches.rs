@@ -16,7 +16,7 @@ use crate::records::waiting_document::waiting_document;
 
 impl Approvals {
     /// What each party of an action gets of the records on a page.
-    pub(super) async fn reaches(
+    pub(super) async fn release_previews(
         &self,
         reader: &SpiffeId,
         shown: ShownAction<'_>,
@@ -31,7 +31,7 @@ impl Approvals {
         if matches!(proposed, ProposedChange::Share(Share { granted: false, .. })) {
             records.retain(|record| page.contains(record));
         }
-        self.policies.reached(reader, transfer.receivers(), &records, proposed, inactive).await
+        self.policies.preview_releases(reader, transfer.receivers(), &records, proposed, inactive).await
     }
 
     /// What an action changes only when a rule ends, or when a party is readmitted. For a policy, also the last

@@ -52,10 +52,11 @@ impl<'a> ShownAction<'a> {
     }
 
     /// The digest of that entry's text.
-    pub(super) fn entry_text(self, list: &ListState) -> Option<Hex32> {
+    pub(super) fn entry_text_digest(self, list: &ListState) -> Option<Hex32> {
         let entry = self.entry(list)?;
         let Some(closed) = self.closed else { return Some(entry.public_part) };
-        let kept = if let Action::Set(set) = self.whole { set.entry_text(&entry.id) } else { self.approval.entry_text };
+        let kept =
+            if let Action::Set(set) = self.whole { set.entry_text(&entry.id) } else { self.approval.entry_text };
         kept.or_else(|| self.text_by_list_time(list, entry, closed))
     }
 
@@ -63,7 +64,7 @@ impl<'a> ShownAction<'a> {
     pub(super) fn has_earlier_entry_text(self, list: &ListState) -> bool {
         let about = self.action.about();
         about.entry.is_some_and(|entry| about.resource == entry.to_string())
-            && self.entry(list).map(|entry| entry.public_part) != self.entry_text(list)
+            && self.entry(list).map(|entry| entry.public_part) != self.entry_text_digest(list)
     }
 
     /// For approvals that expired, or that a version before 0.5.0 stored. List time lags behind the clock, so the
@@ -89,7 +90,7 @@ impl<'a> ShownAction<'a> {
 impl Approvals {
     /// Notes the text of the entry before a decision. A batch names its texts itself.
     pub(super) async fn keep_entry_text(&self, view: &ApprovalView) -> Result<(), AppError> {
-        let Some(text) = self.agreed_list.consensus().read(|list| ShownAction::of(view).entry_text(list)) else {
+        let Some(text) = self.agreed_list.consensus().read(|list| ShownAction::of(view).entry_text_digest(list)) else {
             return Ok(());
         };
         Ok(self.store.approvals().set_entry_text(&view.approval.id, text).await.map_err(InternalError::Store)?)

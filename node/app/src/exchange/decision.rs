@@ -7,7 +7,7 @@ use comity_core::sharing::view::Terms;
 use comity_policy::Delivery;
 use comity_store::sharing::outbox::{DeliveryCandidate, NumberedChange, PartyAccess};
 
-use crate::policies::terms::shown;
+use crate::policies::terms::terms_digest;
 
 /// The release decision on one record, with its reasons.
 pub(super) struct Decision {
@@ -21,7 +21,7 @@ pub(super) struct Decision {
 impl Decision {
     pub(super) fn access(&self) -> Option<PartyAccess> {
         let level = self.delivery.view()?;
-        Some(PartyAccess { level, shown: shown(self.terms.as_ref(), &self.links), until: self.until })
+        Some(PartyAccess { level, shown: terms_digest(self.terms.as_ref(), &self.links), until: self.until })
     }
 }
 

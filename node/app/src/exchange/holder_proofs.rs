@@ -17,7 +17,7 @@ use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::exchange::Exchange;
 use crate::policies::delivery_inputs::InputsPurpose;
-use crate::policies::terms::shown;
+use crate::policies::terms::terms_digest;
 use crate::restored;
 
 /// A notice to a partner, sent between pages, that this node's store was restored.
@@ -194,7 +194,7 @@ fn held_copy(item: &PageItem, released_at: Timestamp) -> Option<HeldRecord> {
     }
     let DiscoverView { version, terms, .. } = discover?;
     let until = terms.as_ref().and_then(|terms| terms.until);
-    let access = PartyAccess { level, shown: shown(terms.as_ref(), &links), until };
+    let access = PartyAccess { level, shown: terms_digest(terms.as_ref(), &links), until };
     let purpose = terms.and_then(|terms| terms.purpose);
     Some(HeldRecord { record: item.record, number: item.number, version, access, purpose, released_at })
 }

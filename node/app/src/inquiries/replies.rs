@@ -133,7 +133,7 @@ impl Inquiries {
             return Err(unseen(asker, ended.row.id, "its earlier access has ended"));
         }
         let proposed = ProposedChange::Share(Share::PLAIN);
-        for reached in self.policies.reached(reader, &[asker], &new, proposed, Inactive::GetsNothing).await? {
+        for reached in self.policies.preview_releases(reader, &[asker], &new, proposed, Inactive::GetsNothing).await? {
             if reached.sees.is_none() {
                 return Err(unseen(asker, reached.record, &reached.missing.join("; ")));
             }

@@ -8,7 +8,7 @@ use comity_core::{FieldProblem, SpiffeId, Violations};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::official_lists::OfficialLists;
-use crate::official_lists::matches::{MatchDecided, stored};
+use crate::official_lists::matches::{MatchDecided, decision_note};
 use crate::official_lists::notes::check_because;
 
 impl OfficialLists {
@@ -49,9 +49,9 @@ impl OfficialLists {
             Some(contradiction) => return Err(refusal(&contradiction)),
         };
         earlier.retain(|other| contradicted.contains(&other.decision));
-        let new = stored(decision.clone(), false, author);
+        let new = decision_note(decision.clone(), false, author);
         let at = new.at;
-        let withdrawals = contradicted.into_iter().map(|decision| stored(decision, true, author));
+        let withdrawals = contradicted.into_iter().map(|decision| decision_note(decision, true, author));
         self.store.notes().add(withdrawals.chain([new]).collect(), None).await?;
         Ok((MatchDecided { decision, author: author.clone(), at }, earlier))
     }
@@ -95,7 +95,7 @@ impl OfficialLists {
         let (decisions, results) = check.await.map_err(|error| InternalError::Stopped(error.to_string()))?;
         if !dry_run {
             let new = decisions.into_iter().zip(&results).filter(|(_, (outcome, _))| *outcome == PairOutcome::New);
-            let new: Vec<_> = new.map(|(decision, _)| stored(in_order(decision), false, author)).collect();
+            let new: Vec<_> = new.map(|(decision, _)| decision_note(in_order(decision), false, author)).collect();
             self.store.notes().add(new, None).await?;
         }
         Ok(results)

@@ -63,7 +63,7 @@ impl OfficialLists {
     }
 }
 
-pub(super) fn stored(decision: Decision, is_withdrawn: bool, author: &SpiffeId) -> StoredNote {
+pub(super) fn decision_note(decision: Decision, is_withdrawn: bool, author: &SpiffeId) -> StoredNote {
     let Decision { a, b, is_same, because } = decision;
     let matter = format!("{a}={b}");
     new_note(KIND, matter, canonical::to_vec(&StoredDecision { a, b, is_same, because, is_withdrawn }), author)

@@ -61,7 +61,7 @@ impl Policies {
     }
 
     /// What partners get of records once an action is carried out.
-    pub(crate) async fn reached(
+    pub(crate) async fn preview_releases(
         &self,
         reader: &SpiffeId,
         parties: &[MemberId],

@@ -31,7 +31,7 @@ impl Policies {
         named: &[PartyOrGroup],
         text: String,
     ) -> Result<ApprovalRequest, AppError> {
-        Ok(asked(author, self.shared_policy(self.expand(named).await?, text).await?))
+        Ok(approval_request(author, self.shared_policy(self.expand(named).await?, text).await?))
     }
 
     /// Asks that a group's policy be applied to parties that joined the group later. If none is named, to all of them.
@@ -51,7 +51,7 @@ impl Policies {
         let text = self.store.policies().text(digest).await.map_err(InternalError::Store)?;
         let expansion = Expansion { groups: BTreeMap::from([(name, parties.clone())]), parties };
         let shared = self.shared_policy(expansion, text.ok_or(AppError::NotFound("policy"))?).await?;
-        Ok(asked(author, SharedPolicy { is_extension: true, ..shared }))
+        Ok(approval_request(author, SharedPolicy { is_extension: true, ..shared }))
     }
 
     /// What [`Self::request_policies`] would replace and change, and what of that does not come at once. Changes nothing.
@@ -159,7 +159,7 @@ impl Policies {
     }
 }
 
-fn asked(author: &SpiffeId, shared: SharedPolicy) -> ApprovalRequest {
+fn approval_request(author: &SpiffeId, shared: SharedPolicy) -> ApprovalRequest {
     let codes: Vec<&str> = shared.replaces.keys().map(MemberId::as_str).collect();
     let summary = format!("apply one policy for {}: {}", counted(codes.len(), "partner"), codes.join(", "));
     ApprovalRequest::new(author, PolicyAction::Policies(shared), summary, None)

@@ -24,7 +24,7 @@ pub(crate) fn terms_of(share: &StoredShare) -> Option<Terms> {
 }
 
 /// A digest of terms and links, so that a change of only these is sent, too.
-pub(crate) fn shown(terms: Option<&Terms>, links: &[LinkTarget]) -> Option<Hex32> {
+pub(crate) fn terms_digest(terms: Option<&Terms>, links: &[LinkTarget]) -> Option<Hex32> {
     if terms.is_none() && links.is_empty() {
         return None;
     }
@@ -42,7 +42,7 @@ pub(super) fn is_within_terms(share: &StoredShare, item: &LastItem, links: &[Lin
 /// `None` if there are too many to tell.
 fn is_digest_of(digest: Option<Hex32>, share: &StoredShare, links: &[LinkTarget]) -> Option<bool> {
     let terms = terms_of(share);
-    let fits = |links: &[LinkTarget]| shown(terms.as_ref(), links) == digest;
+    let fits = |links: &[LinkTarget]| terms_digest(terms.as_ref(), links) == digest;
     if links.len() > CHOICE_LINKS_MAX {
         return (fits(&[]) || fits(links)).then_some(true);
     }
@@ -63,7 +63,7 @@ mod tests {
     fn terms_are_recognised_whichever_links_were_sent_with_them() {
         let links: Vec<LinkTarget> = (0..9).map(|n| LinkTarget::Record(proposal_id(member("FR"), n))).collect();
         let ending = StoredShare { until: "2099-01-01T00:00:00Z".parse().ok(), onward: None };
-        let digest = shown(terms_of(&ending).as_ref(), &links[1..3]);
+        let digest = terms_digest(terms_of(&ending).as_ref(), &links[1..3]);
         assert_eq!(is_digest_of(digest, &ending, &links[..8]), Some(true));
         assert_eq!(is_digest_of(digest, &StoredShare::PLAIN, &links[..8]), Some(false));
         assert_eq!(is_digest_of(digest, &ending, &links), None);

@@ -22,7 +22,7 @@ use crate::ballots::subject_name;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
-use crate::plan::changed;
+use crate::plan::record_changed_error;
 use crate::policies::annulled::Amends;
 
 /// A requested set.
@@ -181,7 +181,7 @@ impl BallotBatches {
         amends: Option<EntryId>,
     ) -> Result<CommandAction, AppError> {
         if expected.is_some_and(|expected| expected != row.version) {
-            return Err(changed(row.id));
+            return Err(record_changed_error(row.id));
         }
         let (seen, row) = (row.version, &self.requests.ready_to_table(author, row.clone(), amends.clone()).await?);
         if row.version != seen {

@@ -40,7 +40,7 @@ pub(super) struct Draft<'a> {
 
 impl BallotPlanner {
     /// The request for a command, if it has a plan.
-    pub(crate) async fn asked(
+    pub(crate) async fn request_for(
         &self,
         author: &SpiffeId,
         action: CommandAction,

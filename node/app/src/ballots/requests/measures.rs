@@ -53,7 +53,7 @@ impl BallotRequests {
         let measure = self.check_end(&entry, &measure, ended)?;
         let summary = format!("end measure {measure} on {entry}, as of {ended}");
         let action = CommandAction::EndMeasure { entry, measure, ended, command_id: fresh::command_id()? };
-        self.planner.asked(author, action, summary).await
+        self.planner.request_for(author, action, summary).await
     }
 
     /// Checks the day on which a measure is to end, and returns its id as the list has it.
@@ -89,7 +89,7 @@ impl BallotRequests {
         let listed = self.planner.known_entry(&entry)?;
         let summary = format!("record that {entry} was reviewed and is kept; it was due {}", listed.review_due);
         let action = CommandAction::Review { entry, command_id: fresh::command_id()? };
-        self.planner.asked(author, action, summary).await
+        self.planner.request_for(author, action, summary).await
     }
 }
 

@@ -49,7 +49,7 @@ impl BallotRequests {
         };
         let summary = format!("table a motion: {motion}{warning}");
         let (command_id, salt) = (fresh::command_id()?, fresh::salt()?);
-        self.planner.asked(author, CommandAction::Motion { motion, statement, command_id, salt }, summary).await
+        self.planner.request_for(author, CommandAction::Motion { motion, statement, command_id, salt }, summary).await
     }
 
     /// Asks that this member take back what it tabled.
@@ -60,7 +60,7 @@ impl BallotRequests {
     pub async fn request_withdrawal(&self, author: &SpiffeId, ballot: &str) -> Result<ApprovalRequest, AppError> {
         let ballot = self.reader.ballot(ballot)?;
         let summary = format!("withdraw: {}", self.reader.about(&ballot).await?);
-        self.planner.asked(author, self.withdrawal_of(&ballot).await?, summary).await
+        self.planner.request_for(author, self.withdrawal_of(&ballot).await?, summary).await
     }
 
     /// The withdrawal of a ballot also withdraws its proposal, unless that was edited or erased after its tabling had

@@ -97,7 +97,7 @@ impl BallotRequests {
         let ballot = self.reader.ballot(ballot)?;
         let summary = format!("place a hold: {}", self.reader.about(&ballot).await?);
         let action = CommandAction::Hold { ballot: ballot.id, reason, command_id: fresh::command_id()? };
-        self.planner.asked(author, action, summary).await
+        self.planner.request_for(author, action, summary).await
     }
 
     /// Asks that this member consent to the extension of another's hold.
@@ -114,7 +114,7 @@ impl BallotRequests {
         let ballot = self.reader.ballot(ballot)?;
         let summary = format!("consent to extending the hold of {holder}: {}", self.reader.about(&ballot).await?);
         let action = CommandAction::ExtendHold { ballot: ballot.id, holder, command_id: fresh::command_id()? };
-        self.planner.asked(author, action, summary).await
+        self.planner.request_for(author, action, summary).await
     }
 
     /// Asks that this member lift its hold.
@@ -126,7 +126,7 @@ impl BallotRequests {
         let ballot = self.reader.ballot(ballot)?;
         let summary = format!("lift the hold: {}", self.reader.about(&ballot).await?);
         let action = CommandAction::LiftHold { ballot: ballot.id, command_id: fresh::command_id()? };
-        self.planner.asked(author, action, summary).await
+        self.planner.request_for(author, action, summary).await
     }
 
     /// Asks that this member object, which ends the ballot.
@@ -143,6 +143,6 @@ impl BallotRequests {
         let ballot = self.reader.ballot(ballot)?;
         let summary = format!("object, which ends it: {}", self.reader.about(&ballot).await?);
         let action = CommandAction::Object { ballot: ballot.id, reason, command_id: fresh::command_id()? };
-        self.planner.asked(author, action, summary).await
+        self.planner.request_for(author, action, summary).await
     }
 }

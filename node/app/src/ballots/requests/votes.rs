@@ -34,7 +34,7 @@ impl BallotRequests {
         let summary = format!("vote {choice} to {}", self.reader.about(&ballot).await?);
         let action =
             CommandAction::Vote { ballot: ballot.id, choice, reason, replaces, command_id: fresh::command_id()? };
-        self.planner.asked(author, action, summary).await
+        self.planner.request_for(author, action, summary).await
     }
 
     /// The vote that a correction replaces.

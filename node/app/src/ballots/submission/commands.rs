@@ -17,7 +17,7 @@ use crate::ballots::proposals::{motion_of, proposal_of};
 use crate::ballots::submission::BallotSubmitter;
 use crate::error::{AppError, InternalError};
 use crate::members::decision_key::NotSigned;
-use crate::plan::changed;
+use crate::plan::record_changed_error;
 
 /// A command that is ready to be signed.
 #[derive(Debug, Clone)]
@@ -118,7 +118,7 @@ impl BallotSubmitter {
         (command_id, salt): (CommandId, Hex32),
     ) -> Result<UnsignedCommand, AppError> {
         let views = views.filter(|views| views.version == version && row.version == version);
-        let views = views.ok_or_else(|| changed(row.id))?;
+        let views = views.ok_or_else(|| record_changed_error(row.id))?;
         let public_part = proposal_of(row)?.public_part();
         let text = PublicText { salt, bytes: comity_core::values::canonical::to_vec(&public_part) };
         let commitments = commitments_to(views);

@@ -42,14 +42,14 @@ impl RecordCautions {
     ) -> Result<Vec<CautionCode>, AppError> {
         let mut copies = self.policies.last_copies(records).await?;
         copies.retain(|(_, party)| parties.is_none_or(|parties| parties.contains(party)));
-        Ok(copies.into_iter().map(ended).collect())
+        Ok(copies.into_iter().map(last_copy_caution).collect())
     }
 
     /// The records of an action whose later versions were lost, and the last copies that it ends.
     pub(crate) async fn cautions_of_lost_versions(&self, transfer: &Transfer) -> Result<Vec<CautionCode>, AppError> {
         let mut found = self.lost_versions(&transfer.sent()).await?;
         let last_copies = self.policies.last_copies(&transfer.ending_copies()).await?;
-        found.extend(last_copies.into_iter().filter(|(_, party)| transfer.concerns(*party)).map(ended));
+        found.extend(last_copies.into_iter().filter(|(_, party)| transfer.concerns(*party)).map(last_copy_caution));
         Ok(found)
     }
 
@@ -73,10 +73,10 @@ impl RecordCautions {
     ) -> Result<Vec<CautionCode>, AppError> {
         let records: Vec<RecordId> = before.iter().map(|(record, _)| *record).collect();
         let left = self.policies.last_copies(&records).await?;
-        Ok(before.difference(&left).copied().map(ended).collect())
+        Ok(before.difference(&left).copied().map(last_copy_caution).collect())
     }
 }
 
-fn ended((record, party): (RecordId, MemberId)) -> CautionCode {
+fn last_copy_caution((record, party): (RecordId, MemberId)) -> CautionCode {
     CautionCode::LastCopy { record, party, is_ended: true }
 }

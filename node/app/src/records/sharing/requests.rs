@@ -88,7 +88,8 @@ impl RecordSharing {
         let seen = self.ensure_shareable(author, records, &parties, until).await?;
         let records: Vec<RecordId> = seen.iter().map(|row| row.id).collect();
         let proposed = ProposedChange::Share(Share { until, granted: false });
-        let mut reached = self.policies.reached(author, &parties, &records, proposed, Inactive::GetsNothing).await?;
+        let mut reached =
+            self.policies.preview_releases(author, &parties, &records, proposed, Inactive::GetsNothing).await?;
         for record in seen.iter().filter(|row| self.cautions.ensure_may_leave(row).is_err()).map(|row| row.id) {
             let missing = match self.store.records().was_withdrawn(record) {
                 true => [Obstacle::Withdrawn { record }],

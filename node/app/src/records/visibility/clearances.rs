@@ -12,7 +12,7 @@ use comity_store::records::markings::MarkedVersion;
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::plan::changed;
+use crate::plan::record_changed_error;
 use crate::records::view::{ReceivedCopy, RecordView};
 use crate::records::visibility::RecordVisibility;
 
@@ -191,7 +191,7 @@ impl RecordVisibility {
     ) -> Result<StoredRecord, AppError> {
         let row = self.own_row(person, id).await?;
         if expected.is_some_and(|expected| expected != row.version) {
-            return Err(changed(id));
+            return Err(record_changed_error(id));
         }
         Ok(row)
     }
