@@ -31,7 +31,7 @@ use crate::host::node_user::NodeUser;
 use crate::monitoring::local_status::Standing;
 use crate::monitoring::local_status::ask::{AskError, ask};
 use finding::{Finding, Report, Verdict};
-use installation::{Installation, quoted};
+use installation::{Installation, quote};
 use revocations::FolderLists;
 
 #[derive(Debug, clap::Args)]
@@ -62,9 +62,9 @@ pub(crate) fn run(args: Args) -> Result<(), DoctorError> {
             let fix = match std::fs::File::open(&path).map_err(|error| error.kind()) {
                 Err(std::io::ErrorKind::NotFound) => "comity-node setup".to_owned(),
                 Err(std::io::ErrorKind::PermissionDenied) => {
-                    format!("sudo comity-node doctor --config {}", quoted(&path))
+                    format!("sudo comity-node doctor --config {}", quote(&path))
                 }
-                Ok(_) | Err(_) => format!("editor {}", quoted(&path)),
+                Ok(_) | Err(_) => format!("editor {}", quote(&path)),
             };
             vec![Finding::failed("configuration", with_causes(&error), fix)]
         }

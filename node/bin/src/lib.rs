@@ -365,7 +365,7 @@ fn start(path: &std::path::Path, until_stdin_closes: bool) -> Result<(), StartEr
     let (signals, stop) = (signals.map_err(StartError::Runtime)?, CancellationToken::new());
     let asked = stop.clone();
     signals.spawn(async move {
-        lifecycle::shutdown::asked(until_stdin_closes).await;
+        lifecycle::shutdown::requested(until_stdin_closes).await;
         asked.cancel();
     });
     let mut pause = RESTART_PAUSE_MIN;

@@ -73,12 +73,12 @@ enum Purpose {
 
 pub(crate) fn run(args: Args) -> Result<(), SetupError> {
     let Args { found, genesis, join, replace, same_machine, store_url, store_password_file, options } = args;
-    let store_password_file = store_password_file.map(|path| layout::resolved(&path)).transpose()?;
+    let store_password_file = store_password_file.map(|path| layout::resolve_path(&path)).transpose()?;
     let named = genesis.map(Purpose::Genesis).or(join.map(Purpose::Join)).or(replace.map(Purpose::Replace));
     let mut setup = Setup::new(Options { same_machine, store_url, store_password_file, ..options })?;
     if setup.is_installed() && !setup.may_replace_installed() {
         setup.ensure_installed_fits()?;
-        report::unchanged(&setup.layout, same_machine, matches!(named, Some(Purpose::Replace(_))));
+        report::print_unchanged(&setup.layout, same_machine, matches!(named, Some(Purpose::Replace(_))));
         return setup.start();
     }
     let purpose = named.or(found.then_some(Purpose::Found)).map_or_else(ask_purpose, Ok)?;

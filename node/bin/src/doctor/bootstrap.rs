@@ -1,7 +1,7 @@
 //! Finds the copy of the list that a node began with.
 
 use super::finding::Finding;
-use super::installation::{Installation, quoted};
+use super::installation::{Installation, quote};
 use crate::lifecycle::materials::Materials;
 
 pub(super) fn check(installation: &Installation<'_>, materials: &Materials) -> Option<Finding> {
@@ -11,5 +11,5 @@ pub(super) fn check(installation: &Installation<'_>, materials: &Materials) -> O
         "the node no longer needs {}, which keeps the text of an entry even if that is annulled: delete it",
         path.display()
     );
-    Some(Finding::warning("bootstrap", message, format!("rm {}", quoted(path))))
+    Some(Finding::warning("bootstrap", message, format!("rm {}", quote(path))))
 }

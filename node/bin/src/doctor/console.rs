@@ -7,7 +7,7 @@ use comity_system::now;
 use super::cards;
 use super::credentials::warned_days;
 use super::finding::Finding;
-use super::installation::{Installation, quoted};
+use super::installation::{Installation, quote};
 use crate::console::console_files::ConsoleFiles;
 use crate::lifecycle::materials::Materials;
 
@@ -19,7 +19,7 @@ pub(super) fn check(installation: &Installation<'_>, materials: Option<&Material
         Ok(None) => return Vec::new(),
         Err(error) => return vec![Finding::failed(CHECK, with_causes(&error), installation.edit())],
     };
-    let install = |mode, file, path| format!("install -m {mode} -o {} {file} {}", installation.user, quoted(path));
+    let install = |mode, file, path| format!("install -m {mode} -o {} {file} {}", installation.user, quote(path));
     let settings = &files.settings;
     let replace = format!(
         "{} && {}",

@@ -10,7 +10,7 @@ use comity_identity::{ChainError, RefusedCertificate, with_causes};
 use comity_system::now;
 
 use super::finding::Finding;
-use super::installation::{Installation, READ_LOG, SET_CLOCK, quoted};
+use super::installation::{Installation, READ_LOG, SET_CLOCK, quote};
 use crate::lifecycle::materials::Materials;
 use crate::lifecycle::start_error::StartError;
 
@@ -28,7 +28,7 @@ pub(super) fn check(installation: &Installation<'_>, has_access: bool) -> (Optio
             );
             return (None, findings);
         }
-        Err(error) => return (None, std::iter::once(refused(installation, &error)).chain(findings).collect()),
+        Err(error) => return (None, std::iter::once(refusal_finding(installation, &error)).chain(findings).collect()),
     };
     if let Some((key, problem)) = config.unfit(materials.own.voting) {
         findings.push(Finding::failed("configuration", format!("{key}: {problem}"), installation.edit()));
@@ -59,7 +59,7 @@ pub(super) fn check(installation: &Installation<'_>, has_access: bool) -> (Optio
         Ok(()) | Err(StartError::Chain { .. } | StartError::WrongAuthority { .. }) => {
             Finding::ok("keys", "the signing keys are those of the roster")
         }
-        Err(error) => refused(installation, &error),
+        Err(error) => refusal_finding(installation, &error),
     });
     (Some(materials), findings)
 }
@@ -83,7 +83,7 @@ fn settings(installation: &Installation<'_>) -> Vec<Finding> {
         .collect()
 }
 
-fn refused(installation: &Installation<'_>, error: &StartError) -> Finding {
+fn refusal_finding(installation: &Installation<'_>, error: &StartError) -> Finding {
     let (config, message) = (installation.config, with_causes(error));
     match error {
         StartError::Credentials(_)
@@ -112,7 +112,7 @@ fn install_key(installation: &Installation<'_>, purpose: &str, wanted: Option<Pu
     let from = format!("KEYS_FOLDER/{}/signing-{purpose}", installation.config.member.to_lowercase());
     // The keys folder may have an older key than the node.
     let install =
-        |id: &str| format!("install --backup=numbered -m 600 -o {} {from}{id}.key {}", installation.user, quoted(to));
+        |id: &str| format!("install --backup=numbered -m 600 -o {} {from}{id}.key {}", installation.user, quote(to));
     match wanted {
         Some(key) => format!("{{ {} 2>/dev/null || {}; }}", install(&format!("-{}", KeyId::of(&key.0))), install("")),
         None => install(""),

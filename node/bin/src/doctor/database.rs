@@ -10,7 +10,7 @@ use comity_store::{
 use tokio::runtime::Runtime;
 
 use super::finding::Finding;
-use super::installation::{Installation, RESTORE, quoted};
+use super::installation::{Installation, RESTORE, quote};
 use crate::lifecycle::materials::store_location;
 use crate::lifecycle::whole_databases;
 
@@ -51,7 +51,7 @@ fn damage(installation: &Installation<'_>, opens: bool, runtime: &Runtime) -> Ve
 
 fn fix_for(damaged: &Path) -> String {
     if damaged.ends_with("checkpoints.db") {
-        format!("rm {}*   # the node makes a new one when it starts", quoted(damaged))
+        format!("rm {}*   # the node makes a new one when it starts", quote(damaged))
     } else if damaged.ends_with("consensus.db") {
         "comity-node setup --replace INVITATION --same-machine".to_owned()
     } else {
@@ -97,7 +97,7 @@ fn store(installation: &Installation<'_>, is_down: bool, runtime: &Runtime) -> (
         Err(error) => {
             let fix = match &error {
                 OpenError::NewerSchema { .. } => "apt install ./comity_NEWER_VERSION.deb".to_owned(),
-                OpenError::Key(KeyFileError::Readable { path, .. }) => format!("chmod 600 {}", quoted(path)),
+                OpenError::Key(KeyFileError::Readable { path, .. }) => format!("chmod 600 {}", quote(path)),
                 OpenError::Key(_) => installation.restore_key(),
                 OpenError::OtherMember { .. } | OpenError::OtherFederation { .. } => installation.edit(),
                 _ if is_server => format!("{}   # or start the server", installation.edit()),

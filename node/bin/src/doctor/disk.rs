@@ -7,7 +7,7 @@ use std::path::Path;
 use comity_core::messages::disk_usage::ByteSize;
 
 use super::finding::Finding;
-use super::installation::{Installation, quoted};
+use super::installation::{Installation, quote};
 use crate::lifecycle::disk_space::free_bytes;
 
 /// With less, the next writes fail.
@@ -39,7 +39,7 @@ fn finding(path: &Path, free_bytes: Option<u64>, store_bytes: u64) -> Finding {
         return Finding::skipped("disk", format!("the disk of {} reports no size", path.display()));
     };
     let message = format!("{} free for {}", ByteSize(free), path.display());
-    let fix = format!("du -xh -d 2 \"$(df --output=target {} | tail -1)\" | sort -h | tail", quoted(path));
+    let fix = format!("du -xh -d 2 \"$(df --output=target {} | tail -1)\" | sort -h | tail", quote(path));
     let needed = store_bytes.saturating_add(LOW_BYTES);
     if free < FULL_BYTES {
         Finding::failed(

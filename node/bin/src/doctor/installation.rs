@@ -4,7 +4,7 @@ use std::path::Path;
 
 use crate::config::Config;
 use crate::config::config_file::DEFAULT_PATH;
-pub(super) use crate::host::shell::quoted;
+pub(super) use crate::host::shell::quote;
 
 #[derive(Debug)]
 pub(super) struct Installation<'a> {
@@ -27,7 +27,7 @@ impl Installation<'_> {
     }
 
     pub(super) fn edit(&self) -> String {
-        format!("editor {}", quoted(self.path))
+        format!("editor {}", quote(self.path))
     }
 
     /// The command that gives the node a new certificate.
@@ -59,15 +59,15 @@ impl Installation<'_> {
         format!(
             "comity pki issue --member {member} --keys KEYS_FOLDER --role node --name node-{incarnation} --force && \
              install -m 600 -o {user} {issued}.key {} && install -m 644 -o {user} {issued}.pem {}",
-            quoted(&tls.key),
-            quoted(&tls.certificate),
+            quote(&tls.key),
+            quote(&tls.certificate),
             user = self.user,
         )
     }
 
     /// Empty for the default path.
     pub(super) fn option(&self, name: &str) -> String {
-        if self.path == Path::new(DEFAULT_PATH) { String::new() } else { format!(" {name} {}", quoted(self.path)) }
+        if self.path == Path::new(DEFAULT_PATH) { String::new() } else { format!(" {name} {}", quote(self.path)) }
     }
 }
 
@@ -90,7 +90,7 @@ mod tests {
 
     #[test]
     fn a_file_name_cannot_add_a_command_to_a_fix() {
-        assert_eq!(quoted(Path::new("/data/national.db-wal")), "/data/national.db-wal");
-        assert_eq!(quoted(Path::new("/data/a'; b")), r"'/data/a'\''; b'");
+        assert_eq!(quote(Path::new("/data/national.db-wal")), "/data/national.db-wal");
+        assert_eq!(quote(Path::new("/data/a'; b")), r"'/data/a'\''; b'");
     }
 }

@@ -8,7 +8,7 @@ use comity_core::{Role, Timestamp};
 use comity_identity::with_causes;
 
 use super::finding::Finding;
-use super::installation::{Installation, quoted};
+use super::installation::{Installation, quote};
 use crate::host::jobs::{JOBS, Job, LOST_JOBS_FILE, Unit};
 use crate::host::node_user::NodeUser;
 
@@ -31,7 +31,7 @@ pub(super) fn check(installation: &Installation<'_>, is_serving: bool) -> Vec<Fi
 
 impl Job {
     fn missing(&self, installation: &Installation<'_>) -> Finding {
-        let file = quoted(&installation.config.data_dir.join(LOST_JOBS_FILE));
+        let file = quote(&installation.config.data_dir.join(LOST_JOBS_FILE));
         let fix = format!("pager /usr/share/doc/comity/docs/{}   # or, to do without it: rm {file}", self.page);
         Finding::warning(CHECK, "it ran on the lost machine, and does not run on this one", fix)
     }
@@ -94,8 +94,8 @@ impl Job {
         let name = context.certificate.file_name().unwrap_or_default().to_string_lossy();
         let name = name.replace(|c: char| !c.is_ascii_alphanumeric() && !"._-".contains(c), "_");
         let mut steps = vec![installation.renew_with_authority()];
-        steps.push(format!("install -m 644 {folder}/{name} {}", quoted(&context.certificate)));
-        steps.extend(context.member.iter().map(|path| format!("install -m 644 {folder}/member.json {}", quoted(path))));
+        steps.push(format!("install -m 644 {folder}/{name} {}", quote(&context.certificate)));
+        steps.extend(context.member.iter().map(|path| format!("install -m 644 {folder}/member.json {}", quote(path))));
         steps.push(format!("systemctl restart {}   # otherwise see docs/{}", self.service, self.page));
         steps.join(" && ")
     }

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use comity_identity::SigningKeyFile;
 
 use super::finding::Finding;
-use super::installation::{Installation, quoted};
+use super::installation::{Installation, quote};
 use crate::config::Config;
 use crate::keys::sealed_keys::{HOST_KEY_RISK, TPM_LIBRARIES, has_tpm, name_of};
 use crate::keys::signing_key_files::{plain_file, plain_secrets, token_key};
@@ -36,7 +36,7 @@ pub(super) fn of_sealing(installation: &Installation<'_>) -> Option<Finding> {
 fn of_refusal(installation: &Installation<'_>, error: &std::io::Error) -> Finding {
     let refusal = format!("a sealed key does not open ({error})");
     if installation.config.store.key_file.exists() {
-        let folder = quoted(&installation.config.sealed.folder);
+        let folder = quote(&installation.config.sealed.folder);
         let fix = format!(
             "mv {folder} {folder}.refused && rm /etc/systemd/system/comity-*.service.d/sealed-keys.conf && systemctl \
              daemon-reload"
@@ -75,7 +75,7 @@ fn second_decision_key(config: &Config, plain: PathBuf) -> Option<Finding> {
          copy in the keys folder",
         file.display()
     );
-    Some(Finding::warning("keys", message, format!("shred -u {}", quoted(&file))))
+    Some(Finding::warning("keys", message, format!("shred -u {}", quote(&file))))
 }
 
 #[cfg(test)]

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use rustix::fs::{Access, AtFlags, CWD};
 
 use super::finding::Finding;
-use super::installation::{Installation, quoted};
+use super::installation::{Installation, quote};
 
 const CHECK: &str = "permissions";
 /// The node's own folders are not nested deeper.
@@ -42,17 +42,17 @@ pub(super) fn check(installation: &Installation<'_>) -> Vec<Finding> {
     };
     for path in public.iter().filter(|path| is_denied(path, Access::READ_OK)) {
         let group = rustix::process::getegid().as_raw();
-        denied(path, "read", &format!("chmod g+r {} && chgrp {group}", quoted(path)));
+        denied(path, "read", &format!("chmod g+r {} && chgrp {group}", quote(path)));
     }
     for path in private.iter().filter(|path| is_denied(path, Access::READ_OK)) {
-        denied(path, "read", &format!("chmod 600 {} && chown {user}", quoted(path)));
+        denied(path, "read", &format!("chmod 600 {} && chown {user}", quote(path)));
     }
     let mut written =
         vec![config.data_dir.clone(), config.policy_dir.clone(), config.access_log.archive_folder(&config.data_dir)];
     written.extend(config.backup.as_ref().map(|backup| backup.dir.clone()));
     for folder in &written {
         if let Some(path) = first_unusable(folder, 0) {
-            denied(&path, "use", &format!("chmod -R u+rwX {0} && chown -R {user}", quoted(&path)));
+            denied(&path, "use", &format!("chmod -R u+rwX {0} && chown -R {user}", quote(&path)));
         }
     }
     for path in &private {
@@ -81,9 +81,9 @@ pub(super) fn check(installation: &Installation<'_>) -> Vec<Finding> {
 fn unless_linked(path: &Path, command: &str) -> String {
     let is_link = |part: &Path| part.symlink_metadata().is_ok_and(|it| it.is_symlink() && it.uid() != 0);
     if path.ancestors().any(is_link) {
-        format!("namei -l {}   # see where its link leads before you change owner or mode", quoted(path))
+        format!("namei -l {}   # see where its link leads before you change owner or mode", quote(path))
     } else {
-        format!("{command} {}", quoted(path))
+        format!("{command} {}", quote(path))
     }
 }
 
@@ -150,8 +150,7 @@ pub(super) fn stray_keys(installation: &Installation<'_>) -> Option<Finding> {
         !is_own && text.ends_with(".key") && STRAY_KEYS.iter().any(|begin| text.starts_with(begin))
     };
     let entries = folders.iter().filter_map(|folder| fs::read_dir(folder).ok()).flatten().flatten();
-    let stray: BTreeSet<String> =
-        entries.map(|entry| entry.path()).filter(is_stray).map(|path| quoted(&path)).collect();
+    let stray: BTreeSet<String> = entries.map(|entry| entry.path()).filter(is_stray).map(|path| quote(&path)).collect();
     let message = "keys of the authority, of people, or for recovery or backups are on this machine: whoever takes over the node has them too";
     let member = installation.config.member.to_lowercase();
     (!stray.is_empty()).then(|| {

@@ -7,7 +7,7 @@ use comity_core::counted;
 use comity_identity::revocation::{RevocationList, RevocationStore, folder};
 
 use super::finding::Finding;
-use super::installation::{Installation, quoted};
+use super::installation::{Installation, quote};
 use crate::lifecycle::materials::Materials;
 
 const CHECK: &str = "revocations";
@@ -31,7 +31,7 @@ impl FolderLists {
     }
 
     pub(super) fn check(&self, installation: &Installation<'_>, materials: &Materials) -> Finding {
-        let (member, keys) = (installation.config.member, quoted(&self.keys));
+        let (member, keys) = (installation.config.member, quote(&self.keys));
         let of_node = folder::of_member(&installation.config.data_dir, member);
         let (lists, of_node) = match (&self.lists, &of_node) {
             (Ok(lists), Ok(of_node)) => (lists, of_node),

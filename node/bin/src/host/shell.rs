@@ -3,7 +3,7 @@
 use std::path::Path;
 
 /// A path as one word of a shell's command.
-pub(crate) fn quoted(path: &Path) -> String {
+pub(crate) fn quote(path: &Path) -> String {
     let text = std::path::absolute(path).unwrap_or_else(|_| path.to_owned()).display().to_string();
     if text.chars().all(|c| c.is_ascii_alphanumeric() || "/._-".contains(c)) {
         text

@@ -32,7 +32,7 @@ pub(crate) type Knows<'a> = &'a dyn Fn(PublicKey) -> bool;
 /// # Errors
 /// A file cannot be read, or has no key.
 pub(crate) fn load(config: &Config, row: &RosterMember, knows: Knows<'_>) -> Result<Keys, SigningKeyError> {
-    let awaited = awaited(config).map(|row| [row.node_key, row.decision_key]);
+    let awaited = pending_roster_row(config).map(|row| [row.node_key, row.decision_key]);
     let is_awaited = |key| awaited.is_some_and(|keys| keys.contains(&key)) && !knows(key);
     Ok(Keys {
         node: choose::<SigningKeyFile>(config, row.node_key, &is_awaited)?.signing_key().clone(),
@@ -41,7 +41,7 @@ pub(crate) fn load(config: &Config, row: &RosterMember, knows: Knows<'_>) -> Res
 }
 
 fn choose<K: StoredKey>(config: &Config, wanted: PublicKey, is_awaited: Knows<'_>) -> Result<K, SigningKeyError> {
-    match configured::<K>(config) {
+    match configured_key::<K>(config) {
         Ok(key) if is_awaited(key.public()) => Ok(key),
         // The configured file was destroyed, so the error names the one that is needed now.
         Err(SigningKeyError::File(KeyFileError::Missing { .. })) if has_rotated::<K>(config) => {
@@ -82,7 +82,7 @@ fn successor<K: StoredKey>(
     }
     match find(config, wanted)? {
         Some((_, key)) => Ok(Some(key)),
-        None => configured::<K>(config).map(|_| None),
+        None => configured_key::<K>(config).map(|_| None),
     }
 }
 
@@ -92,13 +92,13 @@ fn successor<K: StoredKey>(
 /// A file cannot be read, or has no key.
 pub(crate) fn node_key(config: &Config, wanted: Option<PublicKey>) -> Result<SigningKeyFile, SigningKeyError> {
     let found = wanted.map(|wanted| find(config, wanted)).transpose()?.flatten();
-    found.map_or_else(|| configured(config), |(_, key)| Ok(key))
+    found.map_or_else(|| configured_key(config), |(_, key)| Ok(key))
 }
 
 /// The decision key that the node used last, with its file, if that key is in a token.
 pub(crate) fn token_key(config: &Config) -> Option<(PathBuf, DecisionKey)> {
     let found = last_row(config).and_then(|row| find(config, row.decision_key).ok()?);
-    let found = found.or_else(|| Some((config.sealed.readable(&config.keys.decision), configured(config).ok()?)));
+    let found = found.or_else(|| Some((config.sealed.readable(&config.keys.decision), configured_key(config).ok()?)));
     found.filter(|(_, key)| matches!(key, DecisionKey::Token(_)))
 }
 
@@ -143,7 +143,7 @@ impl StoredKey for DecisionKey {
 }
 
 /// If its file was destroyed after a rotation, the key that the node used last.
-fn configured<K: StoredKey>(config: &Config) -> Result<K, SigningKeyError> {
+fn configured_key<K: StoredKey>(config: &Config) -> Result<K, SigningKeyError> {
     let read = K::read(&config.sealed.readable(K::path(config)));
     if !matches!(read, Err(SigningKeyError::File(KeyFileError::Missing { .. }))) {
         return read;
@@ -224,7 +224,7 @@ pub(crate) fn last_row(config: &Config) -> Option<RosterMember> {
 }
 
 /// The row of the member's own file, whose keys the members may have agreed on while this node was down.
-pub(crate) fn awaited(config: &Config) -> Option<RosterMember> {
+pub(crate) fn pending_roster_row(config: &Config) -> Option<RosterMember> {
     row_in(config, config.member_file.as_ref()?)
 }
 

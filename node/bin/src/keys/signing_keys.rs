@@ -18,7 +18,7 @@ use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
 use crate::config::Config;
-use crate::keys::signing_key_files::{self, ROW_FILE, awaited, last_row};
+use crate::keys::signing_key_files::{self, ROW_FILE, last_row, pending_roster_row};
 
 /// If the data folder is lost or from a backup, the known roster may be older than the keys.
 const NEWER_LIST: &str = ". If the members have agreed on this key and this node cannot know that, name their list in the configuration, before the \
@@ -137,7 +137,7 @@ pub(crate) fn ensure_fit_last(config: &Config, keys: &Keys) -> Result<(), UnfitK
     let Some(row) = last_row(config) else { return Ok(()) };
     let knows: &dyn Fn(PublicKey) -> bool = &|_| false;
     let for_row = signing_key_files::load(config, &row, knows).ok();
-    let rows = [row].into_iter().chain(awaited(config)).collect();
+    let rows = [row].into_iter().chain(pending_roster_row(config)).collect();
     KnownRoster { rows, knows: Some(knows) }.ensure_fit(config, for_row.as_ref().unwrap_or(keys)).map_err(|unfit| {
         let hint =
             format!(". If the members have agreed on this key since the node last ran, remove {}", file.display());
@@ -161,7 +161,7 @@ pub(crate) fn ensure_fit(
         keep(&config.data_dir, row);
     }
     let own = Some(own.clone()).filter(|own| row.is_none() || !keyring.knows(own.node_key));
-    let rows = row.into_iter().chain(own).chain(awaited(config)).collect();
+    let rows = row.into_iter().chain(own).chain(pending_roster_row(config)).collect();
     KnownRoster { rows, knows: Some(&|key| keyring.knows(key)) }.ensure_fit(config, keys).map_err(|unfit| {
         match unfit.what {
             WrongKey::Unknown(_) => UnfitKey { hint: NEWER_LIST.to_owned(), ..unfit },

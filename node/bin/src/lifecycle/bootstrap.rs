@@ -55,7 +55,7 @@ impl Bootstrap {
         genesis: &Arc<Genesis>,
         kept_roster: Option<u64>,
     ) -> Result<Option<ReplayedList>, StartError> {
-        self.known().in_use = passed_stamp(data_dir, kept_roster);
+        self.lock_state().in_use = passed_stamp(data_dir, kept_roster);
         let verified = self.read_if_changed(path, data_dir, genesis)?;
         verified.map(|verified| self.adopt(verified, Ok)).transpose()
     }
@@ -70,7 +70,9 @@ impl Bootstrap {
         let unreadable =
             |e: io::Error| StartError::Joining { setting: "bootstrap", path: path.to_owned(), problem: e.to_string() };
         let file = match File::open(path) {
-            Err(error) if error.kind() == io::ErrorKind::NotFound && self.known().in_use.is_some() => return Ok(None),
+            Err(error) if error.kind() == io::ErrorKind::NotFound && self.lock_state().in_use.is_some() => {
+                return Ok(None);
+            }
             Err(error) if error.kind() == io::ErrorKind::NotFound => {
                 let advice = "this node needs the list: another member writes it with `comity list export --commands`";
                 return Err(unreadable(io::Error::other(format!("{error}; {advice}"))));
@@ -78,7 +80,7 @@ impl Bootstrap {
             file => file.map_err(unreadable)?,
         };
         let stamp = stamp(&file).map_err(unreadable)?;
-        if self.known().in_use.as_ref() == Some(&stamp) {
+        if self.lock_state().in_use.as_ref() == Some(&stamp) {
             return Ok(None);
         }
         // Before the first start there is no data folder.
@@ -125,7 +127,7 @@ impl Bootstrap {
         let VerifiedListFile { list, stamp } = verified;
         let end = (list.state.commands().size(), list.state.roster().version());
         let result = use_list(list)?;
-        *self.known() = KnownBootstrap { in_use: Some(stamp), end: Some(end) };
+        *self.lock_state() = KnownBootstrap { in_use: Some(stamp), end: Some(end) };
         Ok(result)
     }
 
@@ -143,12 +145,12 @@ impl Bootstrap {
     }
 
     fn take_passed(&self, needs_log: bool, has_all: impl Fn(u64) -> bool) -> Option<BootstrapDoneNote> {
-        let mut known = self.known();
+        let mut known = self.lock_state();
         let (_, roster_version) = known.end.take_if(|(commands, _)| !needs_log || has_all(*commands))?;
         Some(BootstrapDoneNote { stamp: known.in_use.clone()?, roster_version, needs_log })
     }
 
-    fn known(&self) -> MutexGuard<'_, KnownBootstrap> {
+    fn lock_state(&self) -> MutexGuard<'_, KnownBootstrap> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

@@ -159,7 +159,8 @@ impl Materials {
         let (credentials, member) = (self.credentials.load(), self.own.member);
         let now = comity_system::now();
         let mut faults = Vec::new();
-        for row in [Some(self.own.clone()), in_log, signing_key_files::awaited(config)].into_iter().flatten() {
+        for row in [Some(self.own.clone()), in_log, signing_key_files::pending_roster_row(config)].into_iter().flatten()
+        {
             let trust = SharedTrust::new(TrustStore::new(&anchors(&[&row])?)?);
             match credentials.verify(&trust, member, now) {
                 // A wrong clock must not prevent the start.

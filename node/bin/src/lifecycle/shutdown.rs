@@ -4,7 +4,7 @@ use tokio::io::AsyncReadExt as _;
 use tokio::signal::unix::{SignalKind, signal};
 
 /// Resolves on SIGTERM or SIGINT, and when standard input closes where that was asked for.
-pub(crate) async fn asked(until_stdin_closes: bool) {
+pub(crate) async fn requested(until_stdin_closes: bool) {
     let terminate = async {
         match signal(SignalKind::terminate()) {
             Ok(mut signal) => {

@@ -53,7 +53,7 @@ pub(super) fn restore(
         report::restored_already(&newer, merge_late_erasures(&setup, backup, &newer.erasures)?);
         return Ok(setup.start()?);
     }
-    report::verified(&backup.manifest);
+    report::print_verified(&backup.manifest);
     if args.by_ballot {
         setup.ensure_file_key_is_wanted()?;
     }
@@ -78,7 +78,7 @@ pub(super) fn restore(
         report::settings_do_not_work(&old);
     }
     let (settings, found, kept) = restored?;
-    report::restored(&backup.manifest, found.as_ref(), kept);
+    report::print_restored(&backup.manifest, found.as_ref(), kept);
     if settings.contains_key("console") && args.setup.console.is_none() {
         report::console_files();
     }

@@ -12,7 +12,7 @@ use crate::backup::dump::LOAD_OPTIONS;
 use crate::backup::manifest::Manifest;
 use crate::config::Config;
 
-pub(super) fn verified(manifest: &Manifest) {
+pub(super) fn print_verified(manifest: &Manifest) {
     say(&format!("the backup of {} from {} is verified", manifest.member, manifest.created_at));
     if manifest.has_dump {
         say("It has a dump of PostgreSQL. For the next ones, install the drop-in of docs/postgresql.md here, too");
@@ -28,7 +28,7 @@ pub(super) fn dump_written(path: &Path) {
     say("       delete the file, and repeat this command with --database-restored instead of --dump-to");
 }
 
-pub(super) fn restored(manifest: &Manifest, found: Option<&Contents>, kept: KeptFiles) {
+pub(super) fn print_restored(manifest: &Manifest, found: Option<&Contents>, kept: KeptFiles) {
     say(&format!("restored the backup of {} from {}", manifest.member, manifest.created_at));
     match found {
         Some(found) => say(&format!("Check this before you declare the loss: {found}")),

@@ -53,7 +53,7 @@ pub(super) fn restore(args: &Args, backup: &BackupFile, mut newer: NewerFiles) -
     if let Some(keys) = &args.setup.keys {
         adopt_revocations(keys, &config);
     }
-    report::restored(&backup.manifest, found.as_ref(), kept);
+    report::print_restored(&backup.manifest, found.as_ref(), kept);
     report::after_store_only(config.data_dir.join("consensus.db").exists());
     Ok(())
 }

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use super::error::{SetupError, at};
 use crate::host::node_user::NodeUser;
-use crate::host::shell::quoted;
+use crate::host::shell::quote;
 
 const ETC: &str = "etc/comity";
 const STATE: &str = "var/lib/comity";
@@ -23,7 +23,7 @@ pub(crate) struct Layout {
 impl Layout {
     pub(super) fn new(root: Option<&Path>) -> Result<Self, SetupError> {
         if let Some(root) = root {
-            return Ok(Self { root: resolved(root)?, user: None });
+            return Ok(Self { root: resolve_path(root)?, user: None });
         }
         if !rustix::process::geteuid().is_root() {
             return Err(SetupError::NotRoot);
@@ -42,12 +42,12 @@ impl Layout {
 
     /// `--root DIR` after a space, for an advised setup. Without it, that would install on the machine itself.
     pub(super) fn root_option(&self) -> String {
-        if self.is_system() { String::new() } else { format!(" --root {}", quoted(&self.root)) }
+        if self.is_system() { String::new() } else { format!(" --root {}", quote(&self.root)) }
     }
 
     /// `--config FILE` after a space, for the other advised commands of `comity-node`.
     pub(super) fn config_option(&self) -> String {
-        if self.is_system() { String::new() } else { format!(" --config {}", quoted(&self.config())) }
+        if self.is_system() { String::new() } else { format!(" --config {}", quote(&self.config())) }
     }
 
     pub(crate) fn etc(&self) -> PathBuf {
@@ -92,8 +92,8 @@ impl Layout {
 
     /// Whether a path is in one of the node's folders.
     pub(super) fn contains(&self, path: &Path) -> Result<bool, SetupError> {
-        let (path, folders) = (resolved(path)?, [self.etc(), self.state(), self.backups()]);
-        Ok(folders.iter().filter_map(|folder| resolved(folder).ok()).any(|folder| path.starts_with(folder)))
+        let (path, folders) = (resolve_path(path)?, [self.etc(), self.state(), self.backups()]);
+        Ok(folders.iter().filter_map(|folder| resolve_path(folder).ok()).any(|folder| path.starts_with(folder)))
     }
 
     /// Makes the three folders. Only root can replace them by links.
@@ -132,7 +132,7 @@ impl Layout {
 }
 
 /// The absolute path, without links in the part that exists.
-pub(super) fn resolved(path: &Path) -> Result<PathBuf, SetupError> {
+pub(super) fn resolve_path(path: &Path) -> Result<PathBuf, SetupError> {
     let path = std::path::absolute(path).map_err(at(path))?;
     let resolve = |above: &Path| {
         let real = above.canonicalize().ok()?;

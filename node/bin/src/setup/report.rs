@@ -11,7 +11,7 @@ use comity_identity::pki::CONSOLE_AUTHORITY_FILE;
 use super::layout::Layout;
 use super::options::OWN_CONSOLE_CERTIFICATE;
 use crate::config::Config;
-use crate::host::shell::quoted;
+use crate::host::shell::quote;
 use crate::monitoring::local_status::{LocalStatus, Standing};
 
 pub(super) fn keys_made(layout: &Layout, row: &RosterMember, keys: &Path, member_file: &Path) {
@@ -24,7 +24,7 @@ pub(super) fn keys_made(layout: &Layout, row: &RosterMember, keys: &Path, member
         "when you have the genesis, and the federation's name through a separate channel:".to_owned(),
         format!(
             "  comity-node setup --genesis genesis.json --member {member} --keys {}{} --federation HEX",
-            quoted(keys),
+            quote(keys),
             layout.root_option()
         ),
         "  add --console NAME if your people work in a browser, and --days 90 for fewer renewals".to_owned(),
@@ -57,7 +57,7 @@ pub(super) fn replacement_signed(member: MemberId, file: &str, says: &str) {
     ]);
 }
 
-pub(super) fn unchanged(layout: &Layout, same_machine: bool, is_replacing: bool) {
+pub(super) fn print_unchanged(layout: &Layout, same_machine: bool, is_replacing: bool) {
     say(&format!("{}: a node is set up here already, and its files were not changed", layout.config().display()));
     if same_machine {
         say("It runs. To replace it, stop it first");
@@ -66,7 +66,7 @@ pub(super) fn unchanged(layout: &Layout, same_machine: bool, is_replacing: bool)
     }
 }
 
-pub(super) fn issued(ids: &[SpiffeId]) {
+pub(super) fn print_issued(ids: &[SpiffeId]) {
     let people: Vec<String> =
         ids.iter().filter(|id| id.role() != Role::Node).map(|id| format!("{} {}", id.role(), id.name())).collect();
     if !people.is_empty() {
@@ -74,7 +74,7 @@ pub(super) fn issued(ids: &[SpiffeId]) {
     }
 }
 
-pub(super) fn installed(layout: &Layout, config: &Config, row: &RosterMember, keys: &Path) {
+pub(super) fn print_installed(layout: &Layout, config: &Config, row: &RosterMember, keys: &Path) {
     say(&format!("node {} of {} is set up", config.incarnation, config.member));
     row_fields(row);
     field("configuration", &layout.config().display().to_string());

@@ -15,7 +15,7 @@ use serde::Deserialize;
 use super::comity::Comity;
 use super::error::{SetupError, at};
 use super::install::{self, WorkFolder};
-use super::layout::{Layout, resolved};
+use super::layout::{Layout, resolve_path};
 use super::options::{DEFAULT_OPERATOR_LISTEN, Options};
 use super::settings::{PreparedNode, own_console};
 use super::{ask, check, contexts, report, service};
@@ -59,11 +59,13 @@ impl Setup {
         let member = options.member.or(installed.as_ref().map(|config| config.member));
         let member = member.map_or_else(|| ask::value("This member's code, such as FR", "--member CODE", None), Ok)?;
         let keys = match &options.keys {
-            Some(keys) => resolved(keys)?,
+            Some(keys) => resolve_path(keys)?,
             None if installed.is_some() && !options.same_machine => PathBuf::new(),
-            None => {
-                resolved(&ask::value::<PathBuf>("The folder for the keys, on a removable disk", "--keys DIR", None)?)?
-            }
+            None => resolve_path(&ask::value::<PathBuf>(
+                "The folder for the keys, on a removable disk",
+                "--keys DIR",
+                None,
+            )?)?,
         };
         let token_key = installed.as_ref().and_then(token_key).map(|(_, key)| key);
         Ok(Self { layout, keys, revocation_lists: Vec::new(), token_key, member, options, installed })
@@ -141,7 +143,7 @@ impl Setup {
         let join = join.option("--days", options.days.iter().map(ToString::to_string));
         let joined: JoinOutput =
             join.option("--federation", &options.federation).option("--dir", [&work.0]).file(file).run()?;
-        report::issued(&joined.issued);
+        report::print_issued(&joined.issued);
         let config = check::load(&joined.config)?;
         if options.certificate.is_none() && !config.tls.certificate.exists() {
             return Err(SetupError::NoCertificate);
@@ -167,7 +169,7 @@ impl Setup {
         let config = check::load(&self.layout.config())?;
         adopt_revocations(&self.keys, &config);
         contexts::correct(&self.member_folder(), &config.operator.listen, self.installed.is_none())?;
-        report::installed(&self.layout, &config, &contexts::row(&self.member_folder())?, &self.keys);
+        report::print_installed(&self.layout, &config, &contexts::row(&self.member_folder())?, &self.keys);
         let started = self.start_units(&config);
         report::first_steps(&self.layout, &config, &self.member_folder(), prepared.needs_admission);
         report::warn_of_keys_on_own_disk(&self.layout, &self.keys);

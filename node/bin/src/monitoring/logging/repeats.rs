@@ -52,14 +52,14 @@ struct Fields {
 }
 
 impl Repeats {
-    fn seen(&self) -> MutexGuard<'_, HashMap<Key, MessageHistory>> {
+    fn lock_history(&self) -> MutexGuard<'_, HashMap<Key, MessageHistory>> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Ends an interval: writes one line for each message that was counted in it.
     pub(super) fn sum_up(&self) {
         let mut all = Vec::new();
-        self.seen().retain(|_, seen| {
+        self.lock_history().retain(|_, seen| {
             all.extend(seen.counted.take());
             seen.quiet_intervals += 1;
             seen.quiet_intervals <= QUIET_INTERVALS
@@ -84,7 +84,7 @@ impl<S: Subscriber> Layer<S> for Repeats {
         }
         let mut fields = Fields::default();
         event.record(&mut fields);
-        let (mut all, mut key) = (self.seen(), (metadata.callsite(), fields.message.clone()));
+        let (mut all, mut key) = (self.lock_history(), (metadata.callsite(), fields.message.clone()));
         if all.len() >= MESSAGES_MAX && !all.contains_key(&key) {
             key.1.clear();
         }
