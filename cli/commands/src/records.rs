@@ -150,7 +150,7 @@ fn ensure_kind(kind: RecordKind, id: RecordId) -> Result<(), Failure> {
 }
 
 fn show_dry_run(session: &mut Session<'_>, document: &Document) -> Result<(), Failure> {
-    let json = wire::embedded(&document.to_json());
+    let json = wire::document_json(&document.to_json());
     session.output.show(&json, |style| {
         let mut page = Page::new(style);
         page.heading(&document.title());

@@ -90,18 +90,18 @@ fn differ(path: &str, before: Option<&Value>, after: Option<&Value>, found: &mut
     };
     let (old, new) = (items(before), items(after));
     let without = |these: &[Value], those: &[Value]| -> Vec<String> {
-        these.iter().filter(|item| !those.contains(item)).map(whole).collect()
+        these.iter().filter(|item| !those.contains(item)).map(full_text).collect()
     };
     let (gone, came) = (without(&old, &new), without(&new, &old));
     // Only the order differs.
     let is_order = gone.is_empty() && came.is_empty();
-    let all = |items: &[Value]| items.iter().map(whole).collect();
+    let all = |items: &[Value]| items.iter().map(full_text).collect();
     let (before, after) = if is_order { (all(&old), all(&new)) } else { (gone, came) };
     found.push(Difference { path: path.to_owned(), before, after });
 }
 
 /// A complete value. Texts of laws and policies can have several lines.
-fn whole(value: &Value) -> String {
+fn full_text(value: &Value) -> String {
     match value {
         Value::String(text) => text.clone(),
         other => plain(other),

@@ -13,7 +13,7 @@ use comity_identity::FirstFailure;
 use tonic::Status;
 use tonic::codegen::{Service, StdError, http};
 
-use crate::refusal::unanswered;
+use crate::refusal::transport_error;
 
 /// How long ago the node last knew that its list was up to date.
 const AGE_HEADER: &str = "comity-list-age-ms";
@@ -94,13 +94,13 @@ where
                 Ok(response) => response,
                 Err(error) if can_change => {
                     let status = Status::from_error(error);
-                    return Err(unanswered(&status).unwrap_or(status).into());
+                    return Err(transport_error(&status).unwrap_or(status).into());
                 }
                 Err(error) => return Err(error),
             };
             // The node's gRPC server enforces the caller's deadline, too.
             let status = can_change.then(|| Status::from_header_map(response.headers())).flatten();
-            if let Some(status) = status.as_ref().and_then(unanswered) {
+            if let Some(status) = status.as_ref().and_then(transport_error) {
                 return Err(status.into());
             }
             if is_noted {

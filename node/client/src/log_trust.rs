@@ -125,7 +125,7 @@ pub async fn prove(node: &Node, leaves: Vec<u64>) -> Result<ProvenLeaves, NotPro
             return Err(NotProven::Others);
         }
     }
-    let proven = verified(&verified_heads(node).await?.trust, &bundle)?;
+    let proven = verify_bundle(&verified_heads(node).await?.trust, &bundle)?;
     let is_asked = proven.accesses.iter().map(|access| access.leaf).eq(leaves);
     if is_asked && proven.attested.member == node.member() { Ok(proven) } else { Err(NotProven::Others) }
 }
@@ -156,7 +156,7 @@ pub(crate) async fn verified_heads(node: &Node) -> Result<VerifiedHeads, NotProv
     })
 }
 
-fn verified(trust: &Trust, bundle: &[u8]) -> Result<ProvenLeaves, BundleFault> {
+fn verify_bundle(trust: &Trust, bundle: &[u8]) -> Result<ProvenLeaves, BundleFault> {
     let (mut checker, mut accesses) = (Checker::new(trust, Vec::new()), Vec::new());
     checker.push(bundle, |leaf| accesses.push((leaf.number, leaf.read())))?;
     let verified = checker.finish()?;

@@ -129,7 +129,7 @@ impl From<&Status> for Refusal {
 
 /// The error of a call that changes something, if gRPC itself has ended it after it was sent: its connection broke, or
 /// its deadline passed. `None` if the node has said why it failed, or was never reached.
-pub(crate) fn unanswered(status: &Status) -> Option<Status> {
+pub(crate) fn transport_error(status: &Status) -> Option<Status> {
     let is_broken_off = matches!(
         status.code(),
         Code::Cancelled | Code::DeadlineExceeded | Code::Unavailable | Code::Unknown | Code::Internal
@@ -237,15 +237,15 @@ mod tests {
 
     #[test]
     fn only_a_call_that_was_sent_and_not_answered_may_have_taken_effect() {
-        let timed_out = Refusal::from(&unanswered(&Status::cancelled("Timeout expired")).unwrap());
+        let timed_out = Refusal::from(&transport_error(&Status::cancelled("Timeout expired")).unwrap());
         assert!(timed_out.may_have_taken_effect);
         assert_eq!(timed_out.reason, None);
         let details = ErrorDetails::with_error_info("NO_QUORUM", "comity", HashMap::new());
-        assert!(unanswered(&Status::with_error_details(Code::Unavailable, "", details)).is_none());
-        assert!(unanswered(&Status::out_of_range("the message is too large")).is_none());
+        assert!(transport_error(&Status::with_error_details(Code::Unavailable, "", details)).is_none());
+        assert!(transport_error(&Status::out_of_range("the message is too large")).is_none());
         let source = io::Error::from(io::ErrorKind::ConnectionRefused);
         let never_sent = io::Error::other(ConnectError::Tcp { address: "127.0.0.1:1".into(), source });
-        assert!(unanswered(&Status::from_error(Box::new(never_sent))).is_none());
+        assert!(transport_error(&Status::from_error(Box::new(never_sent))).is_none());
     }
 
     #[test]

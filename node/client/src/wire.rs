@@ -98,7 +98,7 @@ pub fn lower(name: &str, prefix: &str) -> String {
 }
 
 /// A document as JSON. `None` if it is empty. Text that is not JSON is kept as a string, so that nothing is hidden.
-pub fn embedded(document: &[u8]) -> Option<Value> {
+pub fn document_json(document: &[u8]) -> Option<Value> {
     if document.is_empty() {
         return None;
     }
@@ -134,9 +134,9 @@ mod tests {
     #[test]
     fn names_of_enum_values_become_words() {
         assert_eq!(lower("PROPOSAL_STATE_DRAFT", "PROPOSAL_STATE"), "draft");
-        assert_eq!(embedded(b"{\"a\":1}"), Some(serde_json::json!({ "a": 1 })));
-        assert_eq!(embedded(b"{"), Some(serde_json::json!("{")));
-        assert_eq!(embedded(b""), None);
+        assert_eq!(document_json(b"{\"a\":1}"), Some(serde_json::json!({ "a": 1 })));
+        assert_eq!(document_json(b"{"), Some(serde_json::json!("{")));
+        assert_eq!(document_json(b""), None);
     }
 
     #[test]

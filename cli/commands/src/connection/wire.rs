@@ -1,6 +1,6 @@
 //! Small conversions of wire values for display.
 
-pub(crate) use comity_client::wire::embedded;
+pub(crate) use comity_client::wire::document_json;
 
 /// The name within a SPIFFE id, for tables: `operator/desk-7`.
 pub(crate) fn short_id(id: &str) -> String {

@@ -35,7 +35,7 @@ pub(super) async fn run(session: &mut Session<'_>, entry: &EntryId) -> Result<()
 fn changes_of_voted_text(leaves: &[Publication]) -> Vec<Vec<String>> {
     let mut before: Option<Value> = None;
     let changed = leaves.iter().map(|leaf| {
-        let text = leaf.sets_text().then(|| wire::embedded(&leaf.text)).flatten();
+        let text = leaf.sets_text().then(|| wire::document_json(&leaf.text)).flatten();
         let fields = match (&before, &text) {
             (Some(before), Some(text)) => changes::changed_fields(before, text),
             _ => Vec::new(),

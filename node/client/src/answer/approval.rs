@@ -31,7 +31,7 @@ use crate::day::end_of;
 use crate::refusal::CallError;
 use crate::signing::{self, InvalidToSign, ToSign};
 use crate::tabled::TabledCommand;
-use crate::wire::{embedded, instant, or_empty, parse, parse_all, parse_optional, states};
+use crate::wire::{document_json, instant, or_empty, parse, parse_all, parse_optional, states};
 
 states! {
     pub enum ApprovalState from v1::ApprovalState {
@@ -312,8 +312,8 @@ impl TryFrom<v1::Approval> for Approval {
             late_effect: parse_optional("late_effect", &approval.late_effect)?,
             decide_time: instant(approval.decide_time.as_ref()),
             outcome: has_outcome.then(|| Coded::read(approval.outcome_code, approval.outcome)),
-            details_json: embedded(&approval.details),
-            command: approval.to_sign.as_ref().and_then(|to_sign| embedded(&to_sign.payload)),
+            details_json: document_json(&approval.details),
+            command: approval.to_sign.as_ref().and_then(|to_sign| document_json(&to_sign.payload)),
             signatures_needed: approval.signatures_needed,
             signed_by: approval.signed_by,
             set: approval.set.map(Into::into),

@@ -21,7 +21,7 @@ use crate::coded::Coded;
 use crate::connection::Node;
 use crate::refusal::CallError;
 use crate::tabled::{InvalidTabled, TabledCommand};
-use crate::wire::{embedded, instant, or_empty, parse, parse_all, parse_optional, states};
+use crate::wire::{document_json, instant, or_empty, parse, parse_all, parse_optional, states};
 
 /// All times are in list time.
 #[derive(Debug, Clone, Serialize)]
@@ -271,8 +271,8 @@ impl Ballot {
             list_time: instant(wire.list_time.as_ref()),
             next: String::new(),
             subject: wire.subject,
-            motion_json: embedded(&wire.motion_json),
-            public_part: embedded(&wire.public_part),
+            motion_json: document_json(&wire.motion_json),
+            public_part: document_json(&wire.public_part),
             if_unanswered: Consequences::read(wire.if_unanswered),
             answers: Consequences::of_answers(wire.answers),
             cautions: crate::answer::approval::read_cautions(wire.cautions),
@@ -292,7 +292,7 @@ impl Ballot {
         let tabled = TabledCommand::read(node, self.id, self.tabled.as_ref())?;
         let is_described = self.motion == tabled.motion().to_string()
             && self.proposer == tabled.member()
-            && self.motion_json == embedded(&canonical::to_vec(tabled.motion()));
+            && self.motion_json == document_json(&canonical::to_vec(tabled.motion()));
         if is_described { Ok(tabled) } else { Err(WrongBallot::OtherThing { ballot: self.id }) }
     }
 

@@ -15,7 +15,7 @@ use crate::connection::Node;
 use crate::pages::{collect, full_page};
 use crate::refusal::CallError;
 use crate::signing::{self, InvalidToSign, ToSign, WrongCommand};
-use crate::wire::{embedded, item_number, states};
+use crate::wire::{document_json, item_number, states};
 
 states! {
     pub enum ItemState from v1::ItemState {
@@ -144,8 +144,8 @@ impl BatchItem {
             attention: item.attention.into_iter().map(|it| Coded::read(it.code, it.message)).collect(),
             consequences: Consequences::read(item.consequences),
             details: super::approval::read_details(&item.details, &item.supplies, Vec::new()),
-            details_json: embedded(&item.details),
-            command: item.to_sign.as_ref().and_then(|to_sign| embedded(&to_sign.payload)),
+            details_json: document_json(&item.details),
+            command: item.to_sign.as_ref().and_then(|to_sign| document_json(&to_sign.payload)),
             signed_by: item.signed_by,
             to_sign: item.to_sign,
             tabled: item.tabled,

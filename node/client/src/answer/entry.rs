@@ -18,7 +18,7 @@ use super::review_reasons::NewReviewReasons;
 use crate::connection::{Node, local_read};
 use crate::pages::{collect, full_page};
 use crate::refusal::CallError;
-use crate::wire::{embedded, instant, or_empty, parse, parse_all, parse_optional, states};
+use crate::wire::{document_json, instant, or_empty, parse, parse_all, parse_optional, states};
 
 /// The most entries that one request names.
 const IDS_MAX: usize = 1_000;
@@ -237,7 +237,7 @@ impl Entry {
             subject_kind: entry.subject_kind.parse().ok(),
             measures_in_force: measures.iter().filter(|measure| measure.is_in_force()).count(),
             measures,
-            public_part: embedded(&entry.public_part),
+            public_part: document_json(&entry.public_part),
             public_leaf: entry.public_leaf,
             history: entry.history,
             ties: entry.ties.into_iter().map(tie).collect::<Result<_, _>>()?,

@@ -16,7 +16,7 @@ use serde_json::Value;
 use crate::changes::changed_fields;
 use crate::connection::Node;
 use crate::refusal::CallError;
-use crate::wire::{self, embedded, instant};
+use crate::wire::{self, document_json, instant};
 
 /// An official list as it was at one import.
 #[derive(Debug, Clone, Serialize)]
@@ -144,7 +144,7 @@ impl ImportedRecord {
             Ok(RecordVersion { is_there: it.is_there, snapshot: it.snapshot.map(Snapshot::read).transpose()? })
         });
         let versions = versions.collect::<Result<_, CallError>>()?;
-        Ok(Self { designation: embedded(&found.designation), versions, bytes: found.designation })
+        Ok(Self { designation: document_json(&found.designation), versions, bytes: found.designation })
     }
 
     /// The designation, checked by the rules for designations.
@@ -201,7 +201,7 @@ impl ListChanges {
             read(document).map(|designation| designation.subject.primary_name().to_owned()).unwrap_or_default()
         };
         let v1::DesignationChange { record, before, after, .. } = change;
-        match (embedded(&before), embedded(&after)) {
+        match (document_json(&before), document_json(&after)) {
             (Some(old), Some(new)) => {
                 let fields = changed_fields(&old, &new);
                 let texts = entry.as_ref().and_then(|_| Some(Box::new([read(&before)?, read(&after)?])));

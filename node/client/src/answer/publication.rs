@@ -12,7 +12,7 @@ use tonic::Streaming;
 use crate::connection::Node;
 use crate::pages::collect;
 use crate::refusal::CallError;
-use crate::wire::{embedded, text_or_empty};
+use crate::wire::{document_json, text_or_empty};
 
 /// A leaf of the public log as the node sent it. It may belong to a later version, so it is parsed in a step of its own.
 #[derive(Debug, Clone)]
@@ -117,8 +117,8 @@ impl Publication {
         PublicationJson {
             leaf: self.number,
             agreed: self.agreed,
-            publication: embedded(&self.bytes),
-            text: embedded(&self.text),
+            publication: document_json(&self.bytes),
+            text: document_json(&self.text),
         }
     }
 }

@@ -13,7 +13,7 @@ use crate::coded::Coded;
 use crate::connection::Node;
 use crate::pages::collect;
 use crate::refusal::CallError;
-use crate::wire::{embedded, instant, parse, parse_all, parse_optional, states};
+use crate::wire::{document_json, instant, parse, parse_all, parse_optional, states};
 
 /// A record that is recalled from everybody who ever received it.
 #[derive(Debug, Clone, Serialize)]
@@ -171,7 +171,7 @@ impl RecallParty {
             reason: party.because,
             backup_days: party.backup_days,
             answer_time: instant(party.answer_time.as_ref()),
-            answer: embedded(&party.answer),
+            answer: document_json(&party.answer),
         })
     }
 }

@@ -24,7 +24,7 @@ use serde_json::Value;
 use super::holder::Holder;
 use crate::coded::Coded;
 use crate::refusal::CallError;
-use crate::wire::{embedded, instant, parse, parse_optional, states};
+use crate::wire::{document_json, instant, parse, parse_optional, states};
 
 states! {
     /// For what became of a tabled proposal, see `ProposalStatus`.
@@ -317,8 +317,11 @@ impl Record {
         let has_terms = |share: &&Share| {
             share.until.is_some() || share.grant.is_some() || share.sees_nothing || share.cause.is_some()
         };
-        let view =
-            |v: v1::ViewDocument| ViewDocument { view: v.view, document: embedded(&v.document), bytes: v.document };
+        let view = |v: v1::ViewDocument| ViewDocument {
+            view: v.view,
+            document: document_json(&v.document),
+            bytes: v.document,
+        };
         let Purpose { intended_use, text: purpose } = Purpose::from_text(&record.purpose);
         Ok(Self {
             id,
@@ -336,7 +339,7 @@ impl Record {
             held_by: record.holders.iter().map(Holder::read).collect::<Result<_, _>>()?,
             held_by_may_be_incomplete: record.may_have_more_holders,
             grants: super::approval::read_cautions(record.grants),
-            document: embedded(&record.document),
+            document: document_json(&record.document),
             create_time: instant(record.create_time.as_ref()),
             update_time: instant(record.update_time.as_ref()),
             until: instant(record.until.as_ref()),

@@ -25,21 +25,25 @@ fn in_english(next: Next) -> String {
             format!("{yes_missing} more yes {adopt} it; waits for {waits}; no date is set")
         }
         Next::NoticeNeeded { more, until } => {
-            format!("{more} more must acknowledge notice by {}, or it is rejected", announced(until))
+            format!("{more} more must acknowledge notice by {}, or it is rejected", format_local_time(until))
         }
         Next::NoticeOpen { absent, until } => {
-            format!("{} can acknowledge notice until {}, and would be absent after", codes(&absent), announced(until))
+            format!(
+                "{} can acknowledge notice until {}, and would be absent after",
+                codes(&absent),
+                format_local_time(until)
+            )
         }
         Next::Held { holds, days_left } => {
             let holds = holds.into_iter().map(|(member, until)| match until {
-                Some(until) => format!("{member} until {} at the latest", announced(until)),
+                Some(until) => format!("{member} until {} at the latest", format_local_time(until)),
                 None => member.to_string(),
             });
             let days = counted(days_left, "working day");
             format!("held by {}; silence then lasts another {days}", holds.collect::<Vec<_>>().join(" and "))
         }
         Next::SilenceEnds { at: Some(at), .. } => {
-            format!("silence is complete on {} unless somebody holds or objects", announced(at))
+            format!("silence is complete on {} unless somebody holds or objects", format_local_time(at))
         }
         Next::SilenceEnds { at: None, .. } => "silence is complete once its last hold has ended".into(),
         Next::Extended { unheard } => {
@@ -54,7 +58,7 @@ fn in_english(next: Next) -> String {
             };
             format!(
                 "it is adopted on {}{early} unless all other voting members vote no{purpose}: {keep} of {others} so far",
-                announced(until)
+                format_local_time(until)
             )
         }
         Next::NotCounted { unheard } => format!("not heard of, and not counted as agreeing: {}", codes(&unheard)),
@@ -66,6 +70,6 @@ fn codes(members: &[MemberId]) -> String {
 }
 
 /// The time in this machine's zone, to the minute and with the day of the week.
-fn announced(at: Timestamp) -> String {
+fn format_local_time(at: Timestamp) -> String {
     at.to_zoned_datetime(TimeZone::system()).strftime("%a %-d %b %Y %H:%M %Z").to_string()
 }
