@@ -87,7 +87,7 @@ async fn envelopes(peers: &Peers, node: NodeId, segment: u64) -> Result<Vec<Vec<
             .call(node, CALL_TIMEOUT, message, |mut client, request| async move { client.read_commands(request).await })
             .await?;
         while (found.len() as u64) < SEGMENT_COMMANDS
-            && let Some(message) = pages.message().await.map_err(|status| ended(&status))?
+            && let Some(message) = pages.message().await.map_err(|status| fetch_error(&status))?
         {
             let page = wire::page(message)?;
             if page.commands.is_empty() || page.first != first + found.len() as u64 {
@@ -102,7 +102,7 @@ async fn envelopes(peers: &Peers, node: NodeId, segment: u64) -> Result<Vec<Vec<
     Ok(found)
 }
 
-fn ended(status: &tonic::Status) -> FetchError {
+fn fetch_error(status: &tonic::Status) -> FetchError {
     if status.get_details_error_info().is_some_and(|info| info.reason == SEGMENT_MISSING) {
         return FetchError::Missing;
     }

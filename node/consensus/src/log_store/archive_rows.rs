@@ -9,7 +9,7 @@ use comity_core::signatures::dsse::Envelope;
 use comity_core::values::canonical::Hex32;
 use sqlx::sqlite::SqliteConnection;
 
-use super::rows::{broken, column, digest_of, failed, from_sql, to_sql};
+use super::rows::{broken, column, digest_of, from_sql, io_error, to_sql};
 use crate::archive::segment::Segment;
 
 pub(super) const SCHEMA: &str = "
@@ -71,7 +71,7 @@ pub(super) async fn save(db: &mut SqliteConnection, archived: &SegmentOnDisk) ->
         .bind(format!("[{}]", leaves.join(",")))
         .execute(&mut *db)
         .await
-        .map_err(failed)?;
+        .map_err(io_error)?;
     if !is_from_rows {
         for command in kept {
             sqlx::query("INSERT OR REPLACE INTO command (leaf, envelope, text_digest) VALUES ($1, $2, $3)")
@@ -80,7 +80,7 @@ pub(super) async fn save(db: &mut SqliteConnection, archived: &SegmentOnDisk) ->
                 .bind(command.text_digest.map(|digest| digest.0.to_vec()))
                 .execute(&mut *db)
                 .await
-                .map_err(failed)?;
+                .map_err(io_error)?;
         }
     }
     sqlx::query("INSERT OR REPLACE INTO archive (segment, root, bytes) VALUES ($1, $2, $3)")
@@ -89,7 +89,7 @@ pub(super) async fn save(db: &mut SqliteConnection, archived: &SegmentOnDisk) ->
         .bind(to_sql(row.bytes))
         .execute(db)
         .await
-        .map_err(failed)?;
+        .map_err(io_error)?;
     Ok(())
 }
 
@@ -108,14 +108,14 @@ pub(super) async fn save_gap(db: &mut SqliteConnection, own: u64, from: u64) -> 
     }
     for number in gap(own, from) {
         let insert = sqlx::query("INSERT OR IGNORE INTO archive (segment) VALUES ($1)");
-        insert.bind(to_sql(number)).execute(&mut *db).await.map_err(failed)?;
+        insert.bind(to_sql(number)).execute(&mut *db).await.map_err(io_error)?;
     }
     Ok(())
 }
 
 /// The segments that are archived or missing.
 pub(super) async fn all(db: &mut SqliteConnection) -> io::Result<BTreeMap<u64, Option<ArchiveRow>>> {
-    let rows = sqlx::query("SELECT root, bytes, segment FROM archive").fetch_all(db).await.map_err(failed)?;
+    let rows = sqlx::query("SELECT root, bytes, segment FROM archive").fetch_all(db).await.map_err(io_error)?;
     let mut all = BTreeMap::new();
     for row in &rows {
         let archive = match column::<Option<i64>>(row, 1)? {
@@ -129,6 +129,6 @@ pub(super) async fn all(db: &mut SqliteConnection) -> io::Result<BTreeMap<u64, O
 
 /// The leaf after the last segment that is archived or missing.
 pub(super) async fn end(db: &mut SqliteConnection) -> io::Result<u64> {
-    let row = sqlx::query("SELECT coalesce(max(segment) + 1, 0) FROM archive").fetch_one(db).await.map_err(failed)?;
+    let row = sqlx::query("SELECT coalesce(max(segment) + 1, 0) FROM archive").fetch_one(db).await.map_err(io_error)?;
     Ok(from_sql(column(&row, 0)?)?.saturating_mul(SEGMENT_COMMANDS))
 }

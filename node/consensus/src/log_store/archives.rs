@@ -46,7 +46,7 @@ impl Archives {
         }
     }
 
-    fn known(&self) -> MutexGuard<'_, KnownSegments> {
+    fn lock_segments(&self) -> MutexGuard<'_, KnownSegments> {
         self.known.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -55,23 +55,23 @@ impl Archives {
     }
 
     pub(super) fn restart_from(&self, commands: u64) {
-        if std::mem::replace(&mut self.known().restart_from, commands) != commands {
+        if std::mem::replace(&mut self.lock_segments().restart_from, commands) != commands {
             self.due.notify_one();
         }
     }
 
     pub(super) fn replayed_from(&self) -> u64 {
-        self.known().restart_from
+        self.lock_segments().restart_from
     }
 
     /// Calls `look` with the segments that are archived or missing.
     pub(super) fn segments<R>(&self, look: impl FnOnce(&BTreeMap<u64, Option<ArchiveRow>>) -> R) -> R {
-        look(&self.known().segments)
+        look(&self.lock_segments().segments)
     }
 
     /// Notes that a segment must be fetched.
     pub(super) fn set_missing(&self, number: u64) {
-        if self.known().segments.insert(number, None) != Some(None) {
+        if self.lock_segments().segments.insert(number, None) != Some(None) {
             self.due.notify_one();
         }
     }
@@ -79,7 +79,7 @@ impl Archives {
     /// Reads and checks an archive. If that fails, the segment is missing from then on.
     pub(super) async fn read(&self, number: u64) -> io::Result<Arc<Segment>> {
         let row = {
-            let known = self.known();
+            let known = self.lock_segments();
             if let Some((_, segment)) = known.last_read.as_ref().filter(|(last, _)| *last == number) {
                 return Ok(Arc::clone(segment));
             }
@@ -90,7 +90,7 @@ impl Archives {
         match self.read_file(number, root).await {
             Ok(segment) => {
                 let segment = Arc::new(segment);
-                self.known().last_read = Some((number, Arc::clone(&segment)));
+                self.lock_segments().last_read = Some((number, Arc::clone(&segment)));
                 Ok(segment)
             }
             Err(error) => {
@@ -120,7 +120,7 @@ impl Archives {
             io::Result::Ok(ArchiveRow { root, bytes: std::fs::metadata(&path)?.len() })
         };
         let row = off_thread(write).await??;
-        self.known().segments.insert(number, Some(row));
+        self.lock_segments().segments.insert(number, Some(row));
         Ok(row)
     }
 
@@ -136,12 +136,12 @@ impl Archives {
                 (0..).zip(files).filter(|(n, (number, bytes))| Some(*n) == sample || size(*number) != Some(*bytes));
             suspect.map(|(_, (number, _))| number).collect()
         };
-        self.known().last_read = None;
+        self.lock_segments().last_read = None;
         for number in off_thread(suspect).await? {
             // It logs and notes a failure.
             let _ = self.read(number).await;
         }
-        self.known().last_read = None;
+        self.lock_segments().last_read = None;
         Ok(())
     }
 }

@@ -13,7 +13,7 @@ use sqlx::sqlite::{SqliteConnection, SqlitePool};
 
 use super::archive_rows;
 use super::leaves::Leaves;
-use super::rows::{broken, column, digest_of, failed, from_sql, log_id, text_of, to_sql};
+use super::rows::{broken, column, digest_of, from_sql, io_error, log_id, text_of, to_sql};
 use crate::transport::wire;
 use crate::types::{Command, LogId, RaftLeaderId, StoredMembership};
 
@@ -34,13 +34,13 @@ impl PurgedLog {
     }
 }
 
-pub(super) async fn purged(db: &mut SqliteConnection) -> io::Result<Option<PurgedLog>> {
+pub(super) async fn read_purged(db: &mut SqliteConnection) -> io::Result<Option<PurgedLog>> {
     let row = sqlx::query(
         "SELECT term, leader, idx, commands, membership_term, membership_leader, membership_idx, membership FROM purged",
     )
     .fetch_optional(db)
     .await
-    .map_err(failed)?;
+    .map_err(io_error)?;
     let Some(row) = row else { return Ok(None) };
     let membership = match column::<Option<Vec<u8>>>(&row, 7)? {
         None => StoredMembership::default(),
@@ -72,13 +72,13 @@ async fn save_purged(db: &mut SqliteConnection, purged: &PurgedLog) -> io::Resul
         .bind(body)
         .execute(db)
         .await
-        .map_err(failed)?;
+        .map_err(io_error)?;
     Ok(())
 }
 
 /// Checks that the stored commands end where the log begins.
 pub(super) async fn check_end(db: &mut SqliteConnection, commands: u64) -> io::Result<()> {
-    let row = sqlx::query("SELECT max(leaf) FROM command").fetch_one(&mut *db).await.map_err(failed)?;
+    let row = sqlx::query("SELECT max(leaf) FROM command").fetch_one(&mut *db).await.map_err(io_error)?;
     let last = column::<Option<i64>>(&row, 0)?.map(from_sql).transpose()?;
     let end = last.map_or(0, |leaf| leaf + 1).max(archive_rows::end(db).await?);
     if end == commands { Ok(()) } else { Err(broken("commands are missing")) }
@@ -97,7 +97,7 @@ pub(super) async fn read(db: &SqlitePool, leaves: Range<u64>, max_bytes: usize) 
     .bind(to_sql(leaves.end))
     .fetch(db);
     let (mut found, mut bytes) = (Vec::new(), 0usize);
-    while let Some(row) = rows.try_next().await.map_err(failed)? {
+    while let Some(row) = rows.try_next().await.map_err(io_error)? {
         let leaf = from_sql(column(&row, 0)?)?;
         let submission = Submission { envelope: column(&row, 1)?, public_text: text_of(&row, 2)? };
         bytes = bytes.saturating_add(size_bytes(&submission));
@@ -125,21 +125,21 @@ pub(super) async fn purge(
     max_entries: u64,
     leaves: &Leaves,
 ) -> io::Result<PurgedLog> {
-    let row = sqlx::query("SELECT min(idx) FROM raft_log").fetch_one(&mut *db).await.map_err(failed)?;
+    let row = sqlx::query("SELECT min(idx) FROM raft_log").fetch_one(&mut *db).await.map_err(io_error)?;
     let first = column::<Option<i64>>(&row, 0)?.map(from_sql).transpose()?.unwrap_or(upto.index);
     let end = first.saturating_add(max_entries).min(upto.index + 1);
     let row = sqlx::query("SELECT term, leader, idx FROM raft_log WHERE idx = $1")
         .bind(to_sql(end - 1))
         .fetch_optional(&mut *db)
         .await
-        .map_err(failed)?;
+        .map_err(io_error)?;
     let last = if end > upto.index { *upto } else { log_id(&row.ok_or_else(|| broken("an entry is missing"))?)? };
     let open = sqlx::query("SELECT EXISTS (SELECT 1 FROM raft_log WHERE kind = 1 AND idx >= $1 AND idx < $2)")
         .bind(to_sql(leaves.applied_end()))
         .bind(to_sql(end))
         .fetch_one(&mut *db)
         .await
-        .map_err(failed)?;
+        .map_err(io_error)?;
     if column::<bool>(&open, 0)? {
         return Err(io::Error::new(io::ErrorKind::InvalidInput, "commands that are not applied would be purged"));
     }
@@ -148,7 +148,7 @@ pub(super) async fn purge(
     move_leaves(&mut *db, leaf, &indexes).await?;
     let purged =
         PurgedLog { last, commands: leaf + indexes.len() as u64, membership: latest(&mut *db, before, end).await? };
-    cut(&mut *db, end).await?;
+    delete_before(&mut *db, end).await?;
     save_purged(db, &purged).await?;
     Ok(purged)
 }
@@ -156,7 +156,7 @@ pub(super) async fn purge(
 /// The last membership before the entry `end`.
 async fn latest(db: &mut SqliteConnection, before: Option<&PurgedLog>, end: u64) -> io::Result<StoredMembership> {
     let sql = "SELECT term, leader, idx, body FROM raft_log WHERE kind = 2 AND idx < $1 ORDER BY idx DESC LIMIT 1";
-    let row = sqlx::query(sql).bind(to_sql(end)).fetch_optional(db).await.map_err(failed)?;
+    let row = sqlx::query(sql).bind(to_sql(end)).fetch_optional(db).await.map_err(io_error)?;
     match row {
         Some(row) => Ok(StoredMembership::new(Some(log_id(&row)?), membership(&column::<Vec<u8>>(&row, 3)?)?)),
         None => Ok(before.map(|purged| purged.membership.clone()).unwrap_or_default()),
@@ -177,7 +177,7 @@ async fn move_leaves(db: &mut SqliteConnection, first: u64, indexes: &[u64]) -> 
         .bind(to_sql(*last))
         .execute(&mut *db)
         .await
-        .map_err(failed)?;
+        .map_err(io_error)?;
         if moved.rows_affected() != run.len() as u64 {
             return Err(broken("an accepted command is missing"));
         }
@@ -187,7 +187,7 @@ async fn move_leaves(db: &mut SqliteConnection, first: u64, indexes: &[u64]) -> 
 }
 
 /// Deletes the entries before `end`, and the texts that belong only to them.
-async fn cut(db: &mut SqliteConnection, end: u64) -> io::Result<()> {
+async fn delete_before(db: &mut SqliteConnection, end: u64) -> io::Result<()> {
     sqlx::query(
         "DELETE FROM public_text WHERE digest IN (SELECT text_digest FROM raft_log WHERE idx < $1) \
          AND NOT EXISTS (SELECT 1 FROM command WHERE text_digest = public_text.digest) \
@@ -196,8 +196,8 @@ async fn cut(db: &mut SqliteConnection, end: u64) -> io::Result<()> {
     .bind(to_sql(end))
     .execute(&mut *db)
     .await
-    .map_err(failed)?;
-    sqlx::query("DELETE FROM raft_log WHERE idx < $1").bind(to_sql(end)).execute(db).await.map_err(failed)?;
+    .map_err(io_error)?;
+    sqlx::query("DELETE FROM raft_log WHERE idx < $1").bind(to_sql(end)).execute(db).await.map_err(io_error)?;
     Ok(())
 }
 
@@ -215,16 +215,16 @@ pub(super) async fn stage(db: &mut SqliteConnection, first: u64, commands: &[Com
         .bind(text.map(|text| text.bytes.as_slice()))
         .execute(&mut *db)
         .await
-        .map_err(failed)?;
+        .map_err(io_error)?;
     }
     Ok(())
 }
 
 pub(super) async fn clear_staged(db: &mut SqliteConnection) -> io::Result<()> {
     // SQLite writes to the disk even if the table is empty. A node that fails to start should write nothing.
-    let staged = sqlx::query("SELECT 1 FROM staged LIMIT 1").fetch_optional(&mut *db).await.map_err(failed)?;
+    let staged = sqlx::query("SELECT 1 FROM staged LIMIT 1").fetch_optional(&mut *db).await.map_err(io_error)?;
     if staged.is_some() {
-        sqlx::query("DELETE FROM staged").execute(db).await.map_err(failed)?;
+        sqlx::query("DELETE FROM staged").execute(db).await.map_err(io_error)?;
     }
     Ok(())
 }
@@ -249,7 +249,7 @@ pub(super) async fn install(
     .bind(to_sql(snapshot.commands))
     .execute(&mut *db)
     .await
-    .map_err(failed)?;
+    .map_err(io_error)?;
     sqlx::query(
         "INSERT OR IGNORE INTO public_text (digest, salt, text) SELECT text_digest, salt, text FROM staged \
          WHERE leaf >= $1 AND leaf < $2 AND text IS NOT NULL AND text_digest NOT IN (SELECT digest FROM erased_text)",
@@ -258,9 +258,9 @@ pub(super) async fn install(
     .bind(to_sql(snapshot.commands))
     .execute(&mut *db)
     .await
-    .map_err(failed)?;
+    .map_err(io_error)?;
     check_end(&mut *db, snapshot.commands).await?;
-    cut(&mut *db, snapshot.end()).await?;
+    delete_before(&mut *db, snapshot.end()).await?;
     // If no fetched command was used, they belong to another snapshot that is being fetched.
     if staged_from < snapshot.commands {
         clear_staged(&mut *db).await?;
@@ -268,8 +268,8 @@ pub(super) async fn install(
     save_purged(db, snapshot).await
 }
 
-pub(super) async fn erased(db: &mut SqliteConnection) -> io::Result<HashSet<Hex32>> {
-    let rows = sqlx::query("SELECT digest FROM erased_text").fetch_all(db).await.map_err(failed)?;
+pub(super) async fn read_erased_digests(db: &mut SqliteConnection) -> io::Result<HashSet<Hex32>> {
+    let rows = sqlx::query("SELECT digest FROM erased_text").fetch_all(db).await.map_err(io_error)?;
     rows.iter().map(digest_of).collect()
 }
 
@@ -280,7 +280,7 @@ pub(super) async fn erase(db: &mut SqliteConnection, digest: Hex32) -> io::Resul
         "DELETE FROM public_text WHERE digest = $1",
         "UPDATE staged SET salt = NULL, text = NULL WHERE text_digest = $1",
     ] {
-        sqlx::query(sql).bind(digest.0.as_slice()).execute(&mut *db).await.map_err(failed)?;
+        sqlx::query(sql).bind(digest.0.as_slice()).execute(&mut *db).await.map_err(io_error)?;
     }
     Ok(())
 }

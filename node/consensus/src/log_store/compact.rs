@@ -4,7 +4,7 @@ use std::io;
 
 use sqlx::sqlite::{SqliteConnection, SqlitePool};
 
-use super::rows::{column, failed, from_sql};
+use super::rows::{column, from_sql, io_error};
 
 /// Less free space than this is left in the file.
 const FREE_MIN_BYTES: u64 = 1024 * 1024;
@@ -24,7 +24,7 @@ impl Space {
     pub(super) async fn of(db: &SqlitePool) -> io::Result<Self> {
         let sql = "SELECT (page_count - freelist_count) * page_size, freelist_count * page_size \
                    FROM pragma_page_count(), pragma_freelist_count(), pragma_page_size()";
-        let row = sqlx::query(sql).fetch_one(db).await.map_err(failed)?;
+        let row = sqlx::query(sql).fetch_one(db).await.map_err(io_error)?;
         Ok(Self { used_bytes: from_sql(column(&row, 0)?)?, free_bytes: from_sql(column(&row, 1)?)? })
     }
 
@@ -49,6 +49,6 @@ pub(super) async fn vacuum(db: &mut SqliteConnection) -> io::Result<()> {
             tracing::warn!("consensus.db was not made smaller, because the disk is full");
             Ok(())
         }
-        Err(error) => Err(failed(error)),
+        Err(error) => Err(io_error(error)),
     }
 }

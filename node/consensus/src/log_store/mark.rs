@@ -9,7 +9,7 @@ use std::io;
 use comity_core::{MemberId, Timestamp};
 use sqlx::sqlite::{SqliteConnection, SqliteRow};
 
-use super::rows::{column, failed, from_sql, to_sql};
+use super::rows::{column, from_sql, io_error, to_sql};
 
 /// The size of the access log that was offered to other members.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
@@ -45,7 +45,8 @@ INSERT INTO access_log_mark (id, incarnation, size) SELECT 1, 0, 0 WHERE EXISTS 
 ";
 
 pub(super) async fn read(db: &mut SqliteConnection) -> io::Result<Option<AccessLogMark>> {
-    let row = sqlx::query("SELECT incarnation, size FROM access_log_mark").fetch_optional(db).await.map_err(failed)?;
+    let row =
+        sqlx::query("SELECT incarnation, size FROM access_log_mark").fetch_optional(db).await.map_err(io_error)?;
     let read = |row| Ok(AccessLogMark { incarnation: from_sql(column(&row, 0)?)?, size: from_sql(column(&row, 1)?)? });
     row.map(read).transpose()
 }
@@ -61,12 +62,12 @@ pub(super) async fn save(db: &mut SqliteConnection, mark: &AccessLogMark) -> io:
     .bind(to_sql(mark.size))
     .execute(db)
     .await
-    .map_err(failed)?;
+    .map_err(io_error)?;
     Ok(())
 }
 
-pub(super) async fn witnessed(db: &mut SqliteConnection) -> io::Result<Vec<WitnessedHead>> {
-    let rows = sqlx::query("SELECT member, note, at FROM witnessed_head").fetch_all(db).await.map_err(failed)?;
+pub(super) async fn read_witnessed_heads(db: &mut SqliteConnection) -> io::Result<Vec<WitnessedHead>> {
+    let rows = sqlx::query("SELECT member, note, at FROM witnessed_head").fetch_all(db).await.map_err(io_error)?;
     let invalid = |problem: &str| io::Error::new(io::ErrorKind::InvalidData, format!("witnessed_head: {problem}"));
     let read = |row: &SqliteRow| {
         let member = column::<String>(row, 0)?.parse().map_err(|_| invalid("member: expected a code"))?;
@@ -86,6 +87,6 @@ pub(super) async fn save_witnessed(db: &mut SqliteConnection, head: &WitnessedHe
     .bind(head.at.as_micros())
     .execute(db)
     .await
-    .map_err(failed)?;
+    .map_err(io_error)?;
     Ok(())
 }

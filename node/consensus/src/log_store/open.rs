@@ -180,17 +180,17 @@ pub(super) async fn open(folder: PathBuf, owner: LogOwner) -> Result<OpenedLog, 
     // Waits until a process that was just killed has finished its last write.
     sqlx::raw_sql("BEGIN IMMEDIATE").execute(&mut writer).await.map_err(database)?;
     let vote = rows::vote(&mut writer).await.map_err(content)?;
-    let committed = rows::committed(&mut writer).await.map_err(content)?;
-    let purged = commands::purged(&mut writer).await.map_err(content)?;
+    let committed = rows::read_committed(&mut writer).await.map_err(content)?;
+    let purged = commands::read_purged(&mut writer).await.map_err(content)?;
     let last = rows::last(&mut writer).await.map_err(content)?.or(purged.as_ref().map(|purged| purged.last));
     let first = purged.as_ref().map_or(0, PurgedLog::end);
     rows::check_beginning(&mut writer, first).await.map_err(content)?;
     commands::check_end(&mut writer, purged.as_ref().map_or(0, |purged| purged.commands)).await.map_err(content)?;
     commands::clear_staged(&mut writer).await.map_err(content)?;
     let archives = archive_rows::all(&mut writer).await.map_err(content)?;
-    let erased = commands::erased(&mut writer).await.map_err(content)?;
+    let erased = commands::read_erased_digests(&mut writer).await.map_err(content)?;
     let mark = mark::read(&mut writer).await.map_err(content)?;
-    let witnessed = mark::witnessed(&mut writer).await.map_err(content)?;
+    let witnessed = mark::read_witnessed_heads(&mut writer).await.map_err(content)?;
     sqlx::raw_sql("COMMIT").execute(&mut writer).await.map_err(database)?;
     Ok(OpenedLog { writer, reader, lock, vote, committed, last, purged, archives, erased, mark, witnessed })
 }

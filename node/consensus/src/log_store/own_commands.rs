@@ -19,7 +19,7 @@ pub(crate) async fn read(log: &LogStore, first: u64, end: u64) -> io::Result<Vec
 }
 
 /// Like [`read`], and parses them on all processors.
-pub(crate) async fn parsed(
+pub(crate) async fn read_and_parse(
     federation: Hex32,
     log: LogStore,
     first: u64,

@@ -29,7 +29,7 @@ pub(super) fn from_sql(number: i64) -> io::Result<u64> {
     u64::try_from(number).map_err(|_| broken("a negative number"))
 }
 
-pub(super) fn failed(error: sqlx::Error) -> io::Error {
+pub(super) fn io_error(error: sqlx::Error) -> io::Error {
     io::Error::other(error)
 }
 
@@ -41,7 +41,7 @@ pub(super) fn column<'r, T: sqlx::Decode<'r, sqlx::Sqlite> + sqlx::Type<sqlx::Sq
     row: &'r SqliteRow,
     at: usize,
 ) -> io::Result<T> {
-    row.try_get(at).map_err(failed)
+    row.try_get(at).map_err(io_error)
 }
 
 pub(super) fn log_id(row: &SqliteRow) -> io::Result<LogId> {
@@ -50,7 +50,7 @@ pub(super) fn log_id(row: &SqliteRow) -> io::Result<LogId> {
 }
 
 pub(super) async fn vote(db: &mut SqliteConnection) -> io::Result<Option<Vote>> {
-    let row = sqlx::query("SELECT term, node, committed FROM raft_vote").fetch_optional(db).await.map_err(failed)?;
+    let row = sqlx::query("SELECT term, node, committed FROM raft_vote").fetch_optional(db).await.map_err(io_error)?;
     row.map(|row| {
         let (term, node) = (from_sql(column(&row, 0)?)?, from_sql(column(&row, 1)?)?);
         Ok(if column::<i64>(&row, 2)? != 0 { Vote::new_committed(term, node) } else { Vote::new(term, node) })
@@ -58,8 +58,8 @@ pub(super) async fn vote(db: &mut SqliteConnection) -> io::Result<Option<Vote>> 
     .transpose()
 }
 
-pub(super) async fn committed(db: &mut SqliteConnection) -> io::Result<Option<LogId>> {
-    let row = sqlx::query("SELECT term, leader, idx FROM raft_committed").fetch_optional(db).await.map_err(failed)?;
+pub(super) async fn read_committed(db: &mut SqliteConnection) -> io::Result<Option<LogId>> {
+    let row = sqlx::query("SELECT term, leader, idx FROM raft_committed").fetch_optional(db).await.map_err(io_error)?;
     row.as_ref().map(log_id).transpose()
 }
 
@@ -67,13 +67,13 @@ pub(super) async fn last(db: &mut SqliteConnection) -> io::Result<Option<LogId>>
     let row = sqlx::query("SELECT term, leader, idx FROM raft_log ORDER BY idx DESC LIMIT 1")
         .fetch_optional(db)
         .await
-        .map_err(failed)?;
+        .map_err(io_error)?;
     row.as_ref().map(log_id).transpose()
 }
 
 /// Checks that the log, if it has entries, begins after the purged part.
 pub(super) async fn check_beginning(db: &mut SqliteConnection, expected: u64) -> io::Result<()> {
-    let row = sqlx::query("SELECT min(idx) FROM raft_log").fetch_one(db).await.map_err(failed)?;
+    let row = sqlx::query("SELECT min(idx) FROM raft_log").fetch_one(db).await.map_err(io_error)?;
     match column::<Option<i64>>(&row, 0)? {
         None => Ok(()),
         Some(first) if from_sql(first)? == expected => Ok(()),
@@ -97,7 +97,7 @@ pub(super) async fn entries(
     .bind(to_sql(end))
     .fetch(db);
     let (mut entries, mut bytes, mut expected) = (Vec::new(), 0usize, start);
-    while let Some(row) = rows.try_next().await.map_err(failed)? {
+    while let Some(row) = rows.try_next().await.map_err(io_error)? {
         let entry = entry(&row)?;
         if entry.log_id.index != expected {
             return Err(broken(&format!("entry {expected} is missing")));
@@ -144,7 +144,7 @@ pub(super) async fn text(db: &SqlitePool, digest: Hex32) -> io::Result<Option<Pu
         .bind(digest.0.as_slice())
         .fetch_optional(db)
         .await
-        .map_err(failed)?;
+        .map_err(io_error)?;
     row.as_ref().map_or(Ok(None), |row| text_of(row, 0))
 }
 
@@ -157,7 +157,7 @@ pub(super) async fn texts(db: &SqlitePool, digests: &[Hex32]) -> io::Result<Hash
     for digests in digests.chunks(TEXTS_AT_ONCE) {
         let wanted: Vec<String> = digests.iter().map(|digest| format!("\"{digest}\"")).collect();
         let sql = "SELECT digest, salt, text FROM public_text WHERE digest IN (SELECT unhex(value) FROM json_each($1))";
-        let rows = sqlx::query(sql).bind(format!("[{}]", wanted.join(","))).fetch_all(db).await.map_err(failed)?;
+        let rows = sqlx::query(sql).bind(format!("[{}]", wanted.join(","))).fetch_all(db).await.map_err(io_error)?;
         for row in &rows {
             if let Some(text) = text_of(row, 1)? {
                 found.insert(digest_of(row)?, text);
@@ -192,7 +192,7 @@ pub(super) async fn insert(db: &mut SqliteConnection, entries: &[&Entry]) -> io:
                 .bind(body)
                 .bind(digest.map(|digest| digest.0.to_vec()));
         }
-        query.execute(&mut *db).await.map_err(failed)?;
+        query.execute(&mut *db).await.map_err(io_error)?;
     }
     let texts: Vec<_> = entries.iter().filter_map(|entry| text_in(entry)).collect();
     insert_texts(db, &texts).await
@@ -206,13 +206,13 @@ fn text_in(entry: &Entry) -> Option<(Hex32, &PublicText)> {
 /// Stores a text, unless it was erased.
 pub(super) async fn keep_text(db: &mut SqliteConnection, digest: Hex32, text: &PublicText) -> io::Result<()> {
     let erased = sqlx::query("SELECT EXISTS (SELECT 1 FROM erased_text WHERE digest = $1)");
-    let row = erased.bind(digest.0.as_slice()).fetch_one(&mut *db).await.map_err(failed)?;
+    let row = erased.bind(digest.0.as_slice()).fetch_one(&mut *db).await.map_err(io_error)?;
     if column::<bool>(&row, 0)? { Ok(()) } else { insert_texts(db, &[(digest, text)]).await }
 }
 
 /// The digests of all texts.
 pub(super) async fn text_digests(db: &SqlitePool) -> io::Result<HashSet<Hex32>> {
-    let rows = sqlx::query("SELECT digest FROM public_text").fetch_all(db).await.map_err(failed)?;
+    let rows = sqlx::query("SELECT digest FROM public_text").fetch_all(db).await.map_err(io_error)?;
     rows.iter().map(digest_of).collect()
 }
 
@@ -230,7 +230,7 @@ async fn insert_texts(db: &mut SqliteConnection, texts: &[(Hex32, &PublicText)])
         for (digest, text) in texts {
             query = query.bind(digest.0.as_slice()).bind(text.salt.0.as_slice()).bind(text.bytes.as_slice());
         }
-        query.execute(&mut *db).await.map_err(failed)?;
+        query.execute(&mut *db).await.map_err(io_error)?;
     }
     Ok(())
 }
@@ -255,8 +255,8 @@ pub(super) async fn truncate(db: &mut SqliteConnection, from: u64) -> io::Result
     .bind(to_sql(from))
     .execute(&mut *db)
     .await
-    .map_err(failed)?;
-    sqlx::query("DELETE FROM raft_log WHERE idx >= $1").bind(to_sql(from)).execute(db).await.map_err(failed)?;
+    .map_err(io_error)?;
+    sqlx::query("DELETE FROM raft_log WHERE idx >= $1").bind(to_sql(from)).execute(db).await.map_err(io_error)?;
     Ok(())
 }
 
@@ -270,7 +270,7 @@ pub(super) async fn save_vote(db: &mut SqliteConnection, vote: &Vote) -> io::Res
     .bind(i64::from(vote.committed))
     .execute(db)
     .await
-    .map_err(failed)?;
+    .map_err(io_error)?;
     Ok(())
 }
 
@@ -284,6 +284,6 @@ pub(super) async fn save_committed(db: &mut SqliteConnection, committed: &LogId)
     .bind(to_sql(committed.index))
     .execute(db)
     .await
-    .map_err(failed)?;
+    .map_err(io_error)?;
     Ok(())
 }

@@ -272,7 +272,7 @@ impl Writer {
     async fn probe(&mut self) -> io::Result<()> {
         // A failed transaction may still be open. If not, this is an error that means nothing.
         let _ = sqlx::raw_sql("ROLLBACK").execute(&mut self.db).await;
-        sqlx::raw_sql("PRAGMA user_version = 0").execute(&mut self.db).await.map(drop).map_err(rows::failed)
+        sqlx::raw_sql("PRAGMA user_version = 0").execute(&mut self.db).await.map(drop).map_err(rows::io_error)
     }
 
     /// INVARIANT: this is tried until it works, even if nothing more is written. The list does not wait for it, because any program
@@ -298,7 +298,7 @@ impl Writer {
     async fn transaction(&mut self, batch: &[Write]) -> io::Result<()> {
         let (db, mut end) = (&mut self.db, self.end);
         let (mut purged, mut purge_upto) = (self.purged.clone(), self.purge_upto);
-        sqlx::raw_sql("BEGIN IMMEDIATE").execute(&mut *db).await.map_err(rows::failed)?;
+        sqlx::raw_sql("BEGIN IMMEDIATE").execute(&mut *db).await.map_err(rows::io_error)?;
         let mut at = 0;
         while let Some(write) = batch.get(at) {
             at += 1;
@@ -357,7 +357,7 @@ impl Writer {
         if let Some(committed) = &committed {
             rows::save_committed(&mut *db, committed).await?;
         }
-        sqlx::raw_sql("COMMIT").execute(&mut *db).await.map_err(rows::failed)?;
+        sqlx::raw_sql("COMMIT").execute(&mut *db).await.map_err(rows::io_error)?;
         self.end = end;
         self.committed = committed.or(self.committed);
         (self.purged, self.purge_upto) = (purged, purge_upto);
@@ -368,10 +368,10 @@ impl Writer {
 /// Empties the write-ahead log, which would otherwise contain erased texts until it is overwritten. Returns whether it is empty.
 async fn checkpoint(db: &mut SqliteConnection) -> io::Result<bool> {
     let busy = |milliseconds: u32| sqlx::AssertSqlSafe(format!("PRAGMA busy_timeout = {milliseconds}"));
-    sqlx::query(busy(CHECKPOINT_BUSY_TIMEOUT_MS)).execute(&mut *db).await.map_err(rows::failed)?;
+    sqlx::query(busy(CHECKPOINT_BUSY_TIMEOUT_MS)).execute(&mut *db).await.map_err(rows::io_error)?;
     let row = sqlx::query("PRAGMA wal_checkpoint(TRUNCATE)").fetch_one(&mut *db).await;
-    sqlx::query(busy(BUSY_TIMEOUT_MS)).execute(&mut *db).await.map_err(rows::failed)?;
-    Ok(row.and_then(|row| row.try_get::<i64, _>(0)).map_err(rows::failed)? == 0)
+    sqlx::query(busy(BUSY_TIMEOUT_MS)).execute(&mut *db).await.map_err(rows::io_error)?;
+    Ok(row.and_then(|row| row.try_get::<i64, _>(0)).map_err(rows::io_error)? == 0)
 }
 
 fn clone(error: &io::Error) -> io::Error {

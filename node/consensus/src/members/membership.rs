@@ -23,7 +23,7 @@ pub(crate) fn nodes_of(voters: &Voters) -> BTreeSet<NodeId> {
 }
 
 /// The same nodes with their names in the membership.
-pub(crate) fn named(voters: &Voters) -> BTreeMap<NodeId, BasicNode> {
+pub(crate) fn with_names(voters: &Voters) -> BTreeMap<NodeId, BasicNode> {
     voters.iter().map(|(member, voter)| (voter.node_id, BasicNode::new(member))).collect()
 }
 
@@ -99,7 +99,7 @@ pub(crate) enum Step {
 pub(crate) fn next_step(voters: &Voters, current: &Membership, behind: impl Fn(NodeId) -> Option<u64>) -> Option<Step> {
     let wanted = nodes_of(voters);
     let names: BTreeMap<NodeId, &BasicNode> = current.nodes().map(|(node, named)| (*node, named)).collect();
-    if let Some((node, named)) = named(voters).into_iter().find(|(node, _)| !names.contains_key(node)) {
+    if let Some((node, named)) = with_names(voters).into_iter().find(|(node, _)| !names.contains_key(node)) {
         return Some(Step::Learn(node, named));
     }
     let deciding = current.get_joint_config().last().cloned().unwrap_or_default();

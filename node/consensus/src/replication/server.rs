@@ -76,11 +76,11 @@ impl PeerConsensus {
     }
 }
 
-fn stopped(error: impl std::fmt::Display) -> PeerRejection {
+fn stopped_rejection(error: impl std::fmt::Display) -> PeerRejection {
     PeerRejection::Stopped(error.to_string())
 }
 
-fn appended(answer: &AppendResponse) -> Response<v1::AppendEntriesResponse> {
+fn append_response(answer: &AppendResponse) -> Response<v1::AppendEntriesResponse> {
     let mut response = Response::new(wire::from_append_response(answer));
     response.metadata_mut().insert(wire::IN_ORDER, MetadataValue::from_static("1"));
     response
@@ -101,7 +101,7 @@ impl ConsensusService for PeerConsensus {
         let committed = message.leader_commit.as_ref().map_or(0, |id| id.index + 1);
         pool.reuse_checks(&message);
         let Some(_turn) = self.0.turn(&message, follows).await? else {
-            return Ok(appended(&AppendResponse::Conflict));
+            return Ok(append_response(&AppendResponse::Conflict));
         };
         let _placing = placing.read().await;
         let mut answer = AppendResponse::Success;
@@ -109,7 +109,7 @@ impl ConsensusService for PeerConsensus {
             guard.append(from, &mut part, self.term()).await?;
             answer = match self.0.membership(from, &part).await? {
                 Some(refused) => refused,
-                None => raft.append_entries(self.0.without_known(part).await?).await.map_err(stopped)?.into(),
+                None => raft.append_entries(self.0.without_known(part).await?).await.map_err(stopped_rejection)?.into(),
             };
             if !matches!(answer, AppendResponse::Success) {
                 break;
@@ -120,7 +120,7 @@ impl ConsensusService for PeerConsensus {
             let age = quorum_age_ms.filter(|_| matches!(answer, AppendResponse::Success));
             leader_contact.leader(age, committed, self.0.applied.position().borrow().applied);
         }
-        Ok(appended(&answer))
+        Ok(append_response(&answer))
     }
 
     async fn vote(&self, request: Request<v1::VoteRequest>) -> Result<Response<v1::VoteResponse>, Status> {
@@ -131,7 +131,7 @@ impl ConsensusService for PeerConsensus {
         guard.vote_request(from, &message, self.term())?;
         #[cfg(feature = "simulation")]
         let asked = message.vote;
-        let answer = raft.vote(message).await.map_err(stopped)?;
+        let answer = raft.vote(message).await.map_err(stopped_rejection)?;
         #[cfg(feature = "simulation")]
         if answer.vote_granted {
             crate::votes_given::note(guard.own.node, &asked);
@@ -145,7 +145,7 @@ impl ConsensusService for PeerConsensus {
         let from = guard.raft_sender(request.extensions().get::<Peer>(), sender)?;
         let message = wire::vote_request(request.into_inner(), self.own_vote()).map_err(PeerRejection::from)?;
         guard.vote_request(from, &message, self.term())?;
-        let answer = raft.pre_vote(message).await.map_err(stopped)?;
+        let answer = raft.pre_vote(message).await.map_err(stopped_rejection)?;
         Ok(Response::new(wire::from_vote_response(&answer)))
     }
 
@@ -158,7 +158,7 @@ impl ConsensusService for PeerConsensus {
         let from = guard.raft_sender(request.extensions().get::<Peer>(), sender)?;
         let message = wire::transfer_request(request.into_inner()).map_err(PeerRejection::from)?;
         guard.transfer(from, &message, self.term())?;
-        let answer = raft.handle_transfer_leader(message).await.map_err(stopped)?;
+        let answer = raft.handle_transfer_leader(message).await.map_err(stopped_rejection)?;
         Ok(Response::new(wire::from_transfer_response(&answer)))
     }
 
@@ -170,7 +170,7 @@ impl ConsensusService for PeerConsensus {
         let v1::SubmitRequest { command, commands, .. } = request.into_inner();
         // A node of 0.8.0 sends a lone command in a field of its own, and expects its result in the same way.
         let is_single = commands.is_empty();
-        let commands = wire::submitted(if is_single { Vec::from_iter(command) } else { commands });
+        let commands = wire::submitted_commands(if is_single { Vec::from_iter(command) } else { commands });
         let mut results = proposer.propose(from.member, commands.map_err(PeerRejection::from)?).await?;
         if is_single {
             let proposed = results.pop().ok_or(PeerRejection::from(wire::InvalidMessage::Missing("command")))??;
@@ -191,7 +191,7 @@ impl ConsensusService for PeerConsensus {
         // In a task of its own, so that it continues if the caller does not wait.
         let inner = self.0.clone();
         let taking = tokio::spawn(async move { inner.take_snapshot(from, offer).await });
-        let answer = taking.await.map_err(stopped)??;
+        let answer = taking.await.map_err(stopped_rejection)??;
         Ok(Response::new(wire::from_snapshot_answer(&answer)))
     }
 
@@ -289,7 +289,7 @@ impl Inner {
             drop(turn);
             let until = *missing_since.get_or_insert_with(Instant::now) + OVERTAKEN_TIMEOUT;
             match tokio::time::timeout_at(until, metrics.changed()).await {
-                Ok(changed) => changed.map_err(stopped)?,
+                Ok(changed) => changed.map_err(stopped_rejection)?,
                 Err(_) => return Ok(None),
             }
         }
@@ -319,7 +319,7 @@ impl Inner {
         let due = committed.min(entry.log_id.index);
         // An earlier message may say that more is committed than openraft knows.
         let told = AppendRequest { entries: Vec::new(), ..part.clone() };
-        match self.raft.append_entries(told).await.map_err(stopped)?.into() {
+        match self.raft.append_entries(told).await.map_err(stopped_rejection)?.into() {
             AppendResponse::Success => {}
             refused => return Ok(Some(refused)),
         }
@@ -381,7 +381,7 @@ impl Inner {
         let Self { raft, guard, puller, placing, taking, .. } = self;
         let _taking = taking.lock().await;
         let position = |state: &openraft::RaftState<TypeConfig>| (*state.vote_ref(), state.local_committed().copied());
-        let (vote, committed) = raft.with_raft_state(position).await.map_err(stopped)?;
+        let (vote, committed) = raft.with_raft_state(position).await.map_err(stopped_rejection)?;
         guard.snapshot(from, &offer, vote.leader_id.term, committed)?;
         let mut data = offer.data.clone();
         // Otherwise the sender does not lead any more or this node is ahead, and openraft answers without using the data.
@@ -397,7 +397,7 @@ impl Inner {
         let since = self.applied.read(|list| list.commands().size());
         guard.check_future_membership(from, staged, since, &self.current(), offer.membership.membership())?;
         let _placing = placing.write().await;
-        let (vote, committed) = raft.with_raft_state(position).await.map_err(stopped)?;
+        let (vote, committed) = raft.with_raft_state(position).await.map_err(stopped_rejection)?;
         guard.snapshot(from, &offer, vote.leader_id.term, committed)?;
         // The applied list may have grown while the commands were fetched. It does not after this wait, because no entries are placed.
         if let Some(staged) = &data.staged {
@@ -407,7 +407,7 @@ impl Inner {
             }
         }
         let snapshot = Snapshot { meta: offer.meta(), snapshot: data };
-        let answer = raft.install_full_snapshot(offer.vote, snapshot).await.map_err(stopped)?;
+        let answer = raft.install_full_snapshot(offer.vote, snapshot).await.map_err(stopped_rejection)?;
         Ok(SnapshotAnswer::Vote(answer.vote))
     }
 }

@@ -57,12 +57,12 @@ impl IdFile {
             return Ok(());
         }
         let query = sqlx::query_as::<_, (Vec<u8>, i64)>("SELECT federation, commands FROM covered");
-        let row = query.fetch_optional(self.db().await.map_err(failed)?).await.map_err(failed)?;
+        let row = query.fetch_optional(self.db().await.map_err(io_error)?).await.map_err(io_error)?;
         match row {
             Some((federation, _)) if federation != self.federation.0 => {
-                return Err(damaged("it belongs to another federation"));
+                return Err(corruption_error("it belongs to another federation"));
             }
-            Some((_, commands)) => self.covered = u64::try_from(commands).map_err(damaged)?,
+            Some((_, commands)) => self.covered = u64::try_from(commands).map_err(corruption_error)?,
             None => {}
         }
         Ok(())
@@ -93,7 +93,7 @@ impl IdFile {
     /// Adds the ids up to the size `covered`, in one transaction. If the file is damaged or gone, the error is [`CorruptIdFile`].
     pub(crate) async fn add(&mut self, mut ids: Vec<UsedId>, covered: u64) -> io::Result<()> {
         if self.covered > 0 && !tokio::fs::try_exists(&self.path).await? {
-            return Err(damaged("it was deleted"));
+            return Err(corruption_error("it was deleted"));
         }
         let statements = off_thread(move || {
             // In this order, each page of the file is written once.
@@ -101,7 +101,7 @@ impl IdFile {
             let row = |used: &UsedId| format!("[\"{}\",{},\"{}\"]", used.id, used.leaf, used.hash);
             ids.chunks(STATEMENT_MAX_IDS).map(|ids| json_array(ids.iter().map(row))).collect::<Vec<_>>()
         });
-        self.insert(statements.await?, covered).await.map_err(failed)?;
+        self.insert(statements.await?, covered).await.map_err(io_error)?;
         self.covered = covered;
         Ok(())
     }
@@ -129,12 +129,12 @@ impl IdFile {
         let sql = "SELECT id, leaf, hash FROM used_id WHERE id IN (SELECT unhex(value) FROM json_each($1))";
         let wanted = json_array(ids.iter().map(|id| format!("\"{id}\"")));
         let query = sqlx::query_as::<_, (Vec<u8>, i64, Vec<u8>)>(sql).bind(wanted);
-        let rows = query.fetch_all(self.db().await.map_err(failed)?).await.map_err(failed)?;
+        let rows = query.fetch_all(self.db().await.map_err(io_error)?).await.map_err(io_error)?;
         let used = |(id, leaf, hash): (Vec<u8>, i64, Vec<u8>)| {
             let (id, hash) = (CommandId::new(id.try_into().ok()?), Hex32(hash.try_into().ok()?));
             Some(UsedId { id, leaf: u64::try_from(leaf).ok()?, hash })
         };
-        rows.into_iter().map(|row| used(row).ok_or_else(|| damaged("a row was edited"))).collect()
+        rows.into_iter().map(|row| used(row).ok_or_else(|| corruption_error("a row was edited"))).collect()
     }
 
     /// Deletes the file.
@@ -158,15 +158,15 @@ fn json_array(items: impl Iterator<Item = String>) -> String {
     format!("[{}]", items.collect::<Vec<_>>().join(","))
 }
 
-fn damaged(problem: impl std::fmt::Display) -> io::Error {
+fn corruption_error(problem: impl std::fmt::Display) -> io::Error {
     io::Error::new(io::ErrorKind::InvalidData, CorruptIdFile(problem.to_string()))
 }
 
-fn failed(error: sqlx::Error) -> io::Error {
+fn io_error(error: sqlx::Error) -> io::Error {
     let code = error.as_database_error().and_then(|error| error.code()?.parse::<i32>().ok());
     // The low byte is the primary code.
     if code.is_some_and(|code| DAMAGED_CODES.contains(&(code & 0xff))) {
-        return damaged(error);
+        return corruption_error(error);
     }
     io::Error::other(format!("the index of ids: {error}"))
 }

@@ -120,7 +120,7 @@ impl Files {
             let (mut next, mut ids) = (file.covered(), Vec::new());
             let batch_end = end.min(next + BATCH_MAX_IDS);
             while next < batch_end {
-                let commands = own_commands::parsed(self.federation, log.clone(), next, batch_end).await?;
+                let commands = own_commands::read_and_parse(self.federation, log.clone(), next, batch_end).await?;
                 let unreadable =
                     |leaf| io::Error::other(format!("consensus.db: command {leaf} is missing or was edited"));
                 if commands.is_empty() {

@@ -81,7 +81,8 @@ pub(crate) async fn up_to(
     states: &StoredStates,
 ) -> Result<ListState, ReplayError> {
     let federation = list.genesis().federation();
-    let read = |first| (first < end).then(|| tokio::spawn(own_commands::parsed(federation, log.clone(), first, end)));
+    let read =
+        |first| (first < end).then(|| tokio::spawn(own_commands::read_and_parse(federation, log.clone(), first, end)));
     let (mut next, mut due) = (read(list.commands().size()), None);
     while let Some(reading) = next.take() {
         let first = list.commands().size();

@@ -154,11 +154,11 @@ impl StoredStates {
     /// Deletes the states that no restart needs when this many commands are purged, except the kept one.
     pub(crate) async fn prune(&self, purged: u64) -> io::Result<()> {
         let stored = self.0.stored.borrow().clone();
-        if needed(&stored, self.kept(), purged) == stored {
+        if states_to_keep(&stored, self.kept(), purged) == stored {
             return Ok(());
         }
         self.change(move |folder, digests| {
-            digests.states = needed(&digests.states, digests.kept, purged);
+            digests.states = states_to_keep(&digests.states, digests.kept, purged);
             folder.retain_states(&digests.states)
         })
         .await
@@ -210,7 +210,7 @@ impl StoredStates {
 }
 
 /// The kept state, those after the purged position, and the last ones before it.
-fn needed(states: &[StateDigest], kept: u64, purged: u64) -> Vec<StateDigest> {
+fn states_to_keep(states: &[StateDigest], kept: u64, purged: u64) -> Vec<StateDigest> {
     let first = states.partition_point(|state| state.commands <= purged).saturating_sub(RESTART_STATES);
     states
         .iter()
@@ -228,8 +228,8 @@ mod tests {
     fn the_kept_state_and_those_that_restarts_may_need_are_not_deleted() {
         let state = |commands| StateDigest { commands, digest: Hex32([0; 32]), rules_version: 3 };
         let states = [10, 20, 30, 40, 50, 60].map(state);
-        assert_eq!(needed(&states, 10, 40), [10, 30, 40, 50, 60].map(state));
-        assert_eq!(needed(&states, 0, 99), [50, 60].map(state));
-        assert_eq!(needed(&states, 0, 5), states);
+        assert_eq!(states_to_keep(&states, 10, 40), [10, 30, 40, 50, 60].map(state));
+        assert_eq!(states_to_keep(&states, 0, 99), [50, 60].map(state));
+        assert_eq!(states_to_keep(&states, 0, 5), states);
     }
 }

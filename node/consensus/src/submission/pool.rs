@@ -181,7 +181,7 @@ impl Pool {
         Self { held: Arc::default(), resubmit_ms }
     }
 
-    fn held(&self) -> MutexGuard<'_, PoolContents> {
+    fn lock_contents(&self) -> MutexGuard<'_, PoolContents> {
         self.held.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -195,7 +195,7 @@ impl Pool {
         let since = Instant::now() + command.time_to_carry() * CROSSINGS;
         let since_entry = applied.position().borrow().applied;
         let voters = if origin == Origin::Own { 1 } else { applied.roster(|roster| roster.voters().len()) as u64 };
-        let mut held = self.held();
+        let mut held = self.lock_contents();
         if held.has(leaf_hash, origin) {
             return;
         }
@@ -218,7 +218,7 @@ impl Pool {
         drop(held);
         // INVARIANT: this comes after the insertion. If the command is applied in between, either this line or `decided` removes it.
         if applied.read(|list| list.accepted_at(id)).is_some() {
-            self.held().remove(leaf_hash);
+            self.lock_contents().remove(leaf_hash);
         }
     }
 
@@ -231,7 +231,7 @@ impl Pool {
 
     /// Reuses the checks of commands in the pool, so that the same commands in a message from the leader are not verified again.
     pub(crate) fn reuse_checks(&self, request: &AppendRequest) {
-        let held = self.held();
+        let held = self.lock_contents();
         if held.commands.is_empty() {
             return;
         }
@@ -246,7 +246,7 @@ impl Pool {
 
     /// Drops commands that were accepted or refused.
     pub(crate) fn decided<'a>(&self, outcomes: impl Iterator<Item = (&'a Command, &'a Outcome)>) {
-        let mut held = self.held();
+        let mut held = self.lock_contents();
         if held.commands.is_empty() {
             return;
         }
@@ -259,7 +259,7 @@ impl Pool {
 
     /// Drops the commands with these ids that were submitted here.
     pub(crate) fn drop_own(&self, ids: &BTreeSet<CommandId>) {
-        let mut held = self.held();
+        let mut held = self.lock_contents();
         let is_wanted =
             |pooled: &&PooledCommand| pooled.origin == Origin::Own && ids.contains(&pooled.checked.command().id());
         let found: Vec<Hex32> = held.commands.values().filter(is_wanted).map(|it| it.checked.leaf_hash()).collect();
@@ -271,7 +271,7 @@ impl Pool {
     /// Drops commands that a snapshot contained, and those that are too old.
     pub(crate) fn sweep(&self, applied: &AppliedList) {
         let end = applied.position().borrow().applied;
-        let mut held = self.held();
+        let mut held = self.lock_contents();
         let gone: Vec<Hex32> = applied.read(|list| {
             let is_gone = |pooled: &PooledCommand| {
                 pooled.since_entry.saturating_add(MAX_AGE_ENTRIES) < end
@@ -286,7 +286,7 @@ impl Pool {
 
     /// The own commands that the other nodes are to be sent now, the most urgent first.
     pub(crate) fn announce_due(&self, now: Instant) -> Vec<Command> {
-        let mut held = self.held();
+        let mut held = self.lock_contents();
         held.place_own(now);
         let mut due = BTreeMap::new();
         for pooled in held.commands.values_mut().filter(|pooled| pooled.origin == Origin::Own) {
@@ -309,8 +309,8 @@ impl Pool {
         from: MemberId,
         applied: &AppliedList,
     ) -> Result<(), PeerRejection> {
-        let mut commands = wire::announced(commands)?;
-        commands.retain(|command| !self.held().has(command.leaf_hash(), Origin::Announced(from)));
+        let mut commands = wire::announced_commands(commands)?;
+        commands.retain(|command| !self.lock_contents().has(command.leaf_hash(), Origin::Announced(from)));
         let keys = applied.keys();
         verify::all(&keys, commands.iter()).await;
         for command in commands {
@@ -327,7 +327,7 @@ impl Pool {
 
     /// Commands that were known for a while, as many as fit into one message.
     pub(crate) fn overdue(&self, now: Instant) -> Vec<Command> {
-        let mut held = self.held();
+        let mut held = self.lock_contents();
         held.place_own(now);
         let mut bytes = 0;
         let overdue = held
@@ -348,7 +348,7 @@ impl Pool {
     }
 
     pub(crate) fn resubmit_due(&self, now: Instant) -> Vec<Command> {
-        let mut held = self.held();
+        let mut held = self.lock_contents();
         let due = held.commands.values_mut().filter(|pooled| {
             pooled.has_waited(Duration::ZERO, now) && pooled.resubmit_at <= now && pooled.forwarded.is_due(now)
         });
@@ -364,21 +364,21 @@ impl Pool {
     /// Runs `forward`, which sends the command to a leader. `None` if the last copy left too recently.
     pub(crate) async fn spaced<T>(&self, command: &Command, forward: impl Future<Output = T>) -> Option<T> {
         let began = Instant::now();
-        if let Some(pooled) = self.held().commands.get_mut(&command.leaf_hash()) {
+        if let Some(pooled) = self.lock_contents().commands.get_mut(&command.leaf_hash()) {
             if !pooled.forwarded.is_due(began) {
                 return None;
             }
             pooled.forwarded.sent(began);
         }
         let answer = forward.await;
-        if let Some(pooled) = self.held().commands.get_mut(&command.leaf_hash()) {
+        if let Some(pooled) = self.lock_contents().commands.get_mut(&command.leaf_hash()) {
             pooled.forwarded.answered(began.elapsed());
         }
         Some(answer)
     }
 
     pub(crate) fn is_empty(&self) -> bool {
-        self.held().commands.is_empty()
+        self.lock_contents().commands.is_empty()
     }
 
     /// The commands that are not decided.
@@ -387,7 +387,7 @@ impl Pool {
             submission: pooled.command.submission().clone(),
             checked: pooled.checked.clone(),
         };
-        self.held().commands.values().map(pending).collect()
+        self.lock_contents().commands.values().map(pending).collect()
     }
 }
 

@@ -15,7 +15,7 @@ fn sent_by(code: &str) -> Origin {
 }
 
 fn keeps(pool: &Pool, command: &Command) -> bool {
-    pool.held().commands.contains_key(&command.leaf_hash())
+    pool.lock_contents().commands.contains_key(&command.leaf_hash())
 }
 
 fn vote(federation: &Federation, voter: MemberId, choice: Choice, serial: u64) -> Command {
@@ -40,7 +40,7 @@ async fn nobody_crowds_out_an_objection() {
     for serial in serials.take(MAX_OF_MEMBER) {
         pool.add(vote(&federation, member("DE"), Choice::No, serial), &applied, sent_by("DE"));
     }
-    let held = pool.held();
+    let held = pool.lock_contents();
     assert_eq!(held.commands[&objection.leaf_hash()].origin, sent_by("FR"));
     assert_eq!(held.commands.len(), 20 * MAX_OF_MEMBER);
 }
@@ -84,7 +84,7 @@ async fn one_member_cannot_fill_the_pool() {
     assert_eq!(kept, MAX_OF_MEMBER);
     assert!(add("DE", 1_000));
     assert!(add("DE", 1_000), "twice is once");
-    assert_eq!(pool.held().commands.len(), MAX_OF_MEMBER + 1);
+    assert_eq!(pool.lock_contents().commands.len(), MAX_OF_MEMBER + 1);
 
     // Accepted and refused commands leave the pool.
     let decided = Command::arriving(federation.table(member("FR"), 3).0);

@@ -96,7 +96,7 @@ fn present<T>(field: &'static str, value: Option<T>) -> Result<T, InvalidMessage
     value.ok_or(InvalidMessage::Missing(field))
 }
 
-fn bounded(field: &'static str, found: u64, max: u64) -> Result<u64, InvalidMessage> {
+fn check_bound(field: &'static str, found: u64, max: u64) -> Result<u64, InvalidMessage> {
     if found <= max { Ok(found) } else { Err(InvalidMessage::TooLarge { field, found, max }) }
 }
 
@@ -129,7 +129,7 @@ fn from_vote(vote: &Vote) -> v1::RaftVote {
 
 fn vote(field: &'static str, wire: Option<v1::RaftVote>) -> Result<Vote, InvalidMessage> {
     let v1::RaftVote { term, node_id, committed } = present(field, wire)?;
-    bounded(field, term, MAX_NUMBER)?;
+    check_bound(field, term, MAX_NUMBER)?;
     Ok(if committed { Vote::new_committed(term, node_id) } else { Vote::new(term, node_id) })
 }
 
@@ -138,8 +138,8 @@ fn from_log_id(id: &LogId) -> v1::RaftLogId {
 }
 
 fn log_id(field: &'static str, wire: v1::RaftLogId) -> Result<LogId, InvalidMessage> {
-    bounded(field, wire.term, MAX_NUMBER)?;
-    bounded(field, wire.index, MAX_NUMBER)?;
+    check_bound(field, wire.term, MAX_NUMBER)?;
+    check_bound(field, wire.index, MAX_NUMBER)?;
     let leader_id = RaftLeaderId { term: wire.term, node_id: wire.node_id };
     Ok(LogId { leader_id, index: wire.index })
 }
@@ -153,11 +153,11 @@ pub(crate) fn from_command(command: &Command) -> v1::RaftCommand {
 }
 
 fn submission(wire: v1::RaftCommand) -> Result<Submission, InvalidMessage> {
-    bounded("command.envelope", wire.envelope.len() as u64, Envelope::MAX_BYTES as u64)?;
+    check_bound("command.envelope", wire.envelope.len() as u64, Envelope::MAX_BYTES as u64)?;
     let public_text = wire
         .public_text
         .map(|text| {
-            bounded("command.public_text", text.text.len() as u64, PublicPart::MAX_BYTES as u64)?;
+            check_bound("command.public_text", text.text.len() as u64, PublicPart::MAX_BYTES as u64)?;
             Ok(PublicText { salt: hash("command.public_text.salt", &text.salt)?, bytes: text.text })
         })
         .transpose()?;
@@ -230,7 +230,7 @@ pub(crate) fn from_append_request(sender: Sender, request: &AppendRequest) -> v1
 
 /// Checks that the entries follow `prev_log_id` without a gap, and that no leader is later than the vote.
 pub(crate) fn append_request(wire: v1::AppendEntriesRequest) -> Result<AppendRequest, InvalidMessage> {
-    bounded("entries", wire.entries.len() as u64, MAX_ENTRIES as u64)?;
+    check_bound("entries", wire.entries.len() as u64, MAX_ENTRIES as u64)?;
     let vote = vote("vote", wire.vote)?;
     let prev_log_id = optional_log_id("prev_log_id", wire.prev_log_id)?;
     let leader_commit = optional_log_id("leader_commit", wire.leader_commit)?;
@@ -394,9 +394,9 @@ pub(crate) fn snapshot_offer(wire: v1::InstallSnapshotRequest) -> Result<Snapsho
             return Err(InvalidMessage::FromTheFuture(field));
         }
     }
-    bounded("membership_log_id", membership_id.index, last.index)?;
+    check_bound("membership_log_id", membership_id.index, last.index)?;
     // Each leaf has its own entry.
-    bounded("commands", wire.commands, last.index + 1)?;
+    check_bound("commands", wire.commands, last.index + 1)?;
     let membership = membership(present("membership", wire.membership)?)?;
     let data = SnapshotData { commands: wire.commands, root: hash("root", &wire.root)?, staged: None };
     Ok(SnapshotOffer { vote, last, membership: StoredMembership::new(Some(membership_id), membership), data })
@@ -446,21 +446,21 @@ pub(crate) fn from_submission(submission: &Submission) -> v1::RaftCommand {
 }
 
 pub(crate) fn page(wire: v1::ReadCommandsResponse) -> Result<Page, InvalidMessage> {
-    bounded("commands", wire.commands.len() as u64, MAX_ENTRIES as u64)?;
+    check_bound("commands", wire.commands.len() as u64, MAX_ENTRIES as u64)?;
     let root_before = (!wire.root_before.is_empty()).then(|| hash("root_before", &wire.root_before)).transpose()?;
     let commands = wire.commands.into_iter().map(committed_command).collect::<Result<Vec<_>, _>>()?;
     Ok(Page { first: wire.first_leaf, commands, root_before })
 }
 
 /// Undecided commands from another node.
-pub(crate) fn announced(wire: Vec<v1::RaftCommand>) -> Result<Vec<Command>, InvalidMessage> {
-    bounded("commands", wire.len() as u64, ANNOUNCE_MAX_COMMANDS as u64)?;
+pub(crate) fn announced_commands(wire: Vec<v1::RaftCommand>) -> Result<Vec<Command>, InvalidMessage> {
+    check_bound("commands", wire.len() as u64, ANNOUNCE_MAX_COMMANDS as u64)?;
     wire.into_iter().map(command).collect()
 }
 
 /// New commands that are submitted together.
-pub(crate) fn submitted(wire: Vec<v1::RaftCommand>) -> Result<Vec<Command>, InvalidMessage> {
-    bounded("commands", wire.len() as u64, SUBMIT_MAX_COMMANDS as u64)?;
+pub(crate) fn submitted_commands(wire: Vec<v1::RaftCommand>) -> Result<Vec<Command>, InvalidMessage> {
+    check_bound("commands", wire.len() as u64, SUBMIT_MAX_COMMANDS as u64)?;
     wire.into_iter().map(command).collect()
 }
 

@@ -124,7 +124,7 @@ fn snapshots_and_pages_decode_unchanged() {
     let many = v1::ReadCommandsResponse { commands: vec![sent.commands[0].clone(); MAX_ENTRIES + 1], ..sent.clone() };
     assert!(matches!(page(many), Err(InvalidMessage::TooLarge { field: "commands", .. })));
     let many = vec![sent.commands[0].clone(); ANNOUNCE_MAX_COMMANDS + 1];
-    assert!(matches!(announced(many), Err(InvalidMessage::TooLarge { field: "commands", .. })));
+    assert!(matches!(announced_commands(many), Err(InvalidMessage::TooLarge { field: "commands", .. })));
 }
 
 #[test]
