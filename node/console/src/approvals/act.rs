@@ -147,7 +147,7 @@ impl Language {
 impl RequestContext {
     /// Describes an approval, with names instead of ids.
     pub(crate) async fn approval(&self, approval: &Approval) -> String {
-        named(self.language, self.node(), approval).await
+        describe_approval(self.language, self.node(), approval).await
     }
 
     /// Describes each of many approvals, with at most one call.
@@ -158,7 +158,7 @@ impl RequestContext {
 }
 
 /// Describes an approval.
-async fn named(language: Language, node: &Node, approval: &Approval) -> String {
+async fn describe_approval(language: Language, node: &Node, approval: &Approval) -> String {
     with_titles(language, approval, &Titles::get(node, record_of(approval)).await.unwrap_or_default())
 }
 

@@ -22,7 +22,7 @@ texts! { struct Words {
 
 /// The result of a request that waits for another person. If the author must sign too, this signs the command, after `is_asked` has
 /// confirmed that it is the requested one.
-pub(crate) async fn deferred(
+pub(crate) async fn pending_result(
     context: &RequestContext,
     to: String,
     approval: Approval,

@@ -28,7 +28,7 @@ impl Escaper for Visible {
 }
 
 /// The same marks for a text in a file, without HTML.
-pub(crate) fn marked(text: &str) -> String {
+pub(crate) fn mark_invisible(text: &str) -> String {
     let (mut marked, mut before) = (String::with_capacity(text.len()), ' ');
     for c in text.chars() {
         if is_hidden(before, c) {

@@ -4,7 +4,7 @@ use comity_core::text::csv::{guarded, row};
 
 use crate::language::Language;
 use crate::language::texts::fill;
-use crate::layout::escape::marked;
+use crate::layout::escape::mark_invisible;
 use crate::layout::page::{File, PageContent};
 use crate::layout::parts::{Cell, NextPage, Table};
 use crate::server::fields::address;
@@ -47,7 +47,7 @@ impl Table {
                 let text = if cell.saved.is_empty() { &cell.text } else { &cell.saved };
                 [Some(text.clone()), has_notes.then(|| note(cell))]
             });
-            cells.flatten().map(|text| guarded(marked(&text).trim())).collect::<Vec<String>>()
+            cells.flatten().map(|text| guarded(mark_invisible(&text).trim())).collect::<Vec<String>>()
         });
         let mut file = MARK.to_owned();
         for cells in std::iter::once(heading.flatten().collect::<Vec<String>>()).chain(rows) {

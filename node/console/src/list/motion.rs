@@ -71,7 +71,7 @@ pub(crate) fn kind_of(language: Language, ballot: &Ballot) -> &'static str {
 }
 
 /// The title of a designation whose text is erased.
-pub(crate) fn unnamed(language: Language) -> &'static str {
+pub(crate) fn erased_title(language: Language) -> &'static str {
     Words::of(language).list_unnamed
 }
 
@@ -80,7 +80,7 @@ pub(crate) fn in_words(language: Language, motion: &Motion, subject: &str) -> St
     let words = Words::of(language);
     let member = |code: &str| language.the(code);
     match motion {
-        Motion::List { .. } if subject.is_empty() => unnamed(language).to_owned(),
+        Motion::List { .. } if subject.is_empty() => erased_title(language).to_owned(),
         Motion::Amend { entry, .. } if subject.is_empty() => fill(words.amend_unnamed, &[&entry.to_string()]),
         Motion::List { .. } => fill(words.list, &[subject]),
         Motion::Amend { entry, .. } => fill(words.amend, &[&entry.to_string(), subject]),

@@ -115,7 +115,7 @@ impl Problem {
         let detailed = |what: &str, detail: &str, next: &str| [language.with_detail(what, detail), next.to_owned()];
         let not_proved = |why: &str| plain(&fill(words.not_proved, &[why.trim_end_matches('.')]), words.refused_next);
         match self {
-            Self::Call(CallError::Refused(refusal)) => refused(language, refusal),
+            Self::Call(CallError::Refused(refusal)) => refusal_sentences(language, refusal),
             Self::Call(CallError::Unreachable(error)) => {
                 let (what, next) = match error.cause {
                     UnreachableCause::Network | UnreachableCause::CutShort => {
@@ -204,7 +204,7 @@ fn in_form(field: &str) -> &str {
     if field.starts_with("subject.names[0]") { "primary_name" } else { field }
 }
 
-fn refused(language: Language, refusal: &Refusal) -> [String; 2] {
+fn refusal_sentences(language: Language, refusal: &Refusal) -> [String; 2] {
     let words = Words::of(language);
     let what = match refusal.reason {
         Some(reason) => language.reason(reason).to_owned(),

@@ -122,7 +122,7 @@ async fn send(context: &RequestContext) -> Result<Done, Problem> {
     match added? {
         RecordChange::Done(_) => Ok(Done::new(&context.path, words.done)),
         RecordChange::Pending(approval) => {
-            Box::pin(signatures::deferred(context, context.path.clone(), *approval, |_| false)).await
+            Box::pin(signatures::pending_result(context, context.path.clone(), *approval, |_| false)).await
         }
     }
 }

@@ -8,7 +8,7 @@ use comity_client::answer::MatchDecision;
 use comity_core::Role;
 use comity_core::messages::rpc::Rpc;
 
-use self::words::{Words, decided, support};
+use self::words::{Words, decision_cells, support};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Page, PageContent};
 use crate::layout::parts::{Cell, Table};
@@ -48,7 +48,8 @@ async fn list(context: &RequestContext) -> Result<PageContent, Problem> {
     });
     let pairs = Table::new(language, words.undecided, &[words.first, words.second, words.evidence], pairs.collect());
     let rows = decisions.iter().map(|it| {
-        let ([a, b], [what, when]) = ([&it.a, &it.b].map(|it| source_record(language, it)), decided(context, it));
+        let ([a, b], [what, when]) =
+            ([&it.a, &it.b].map(|it| source_record(language, it)), decision_cells(context, it));
         vec![Cell::link(a, to(&it.a, &it.b)), b.into(), what, when]
     });
     let columns = [words.first, words.second, words.decision, words.when];

@@ -150,7 +150,7 @@ pub(super) fn fields(context: &RequestContext) -> Vec<Item> {
 }
 
 /// Reads the [`fields`].
-pub(super) fn typed(context: &RequestContext) -> Result<NewReviewReasons, Problem> {
+pub(super) fn read_fields(context: &RequestContext) -> Result<NewReviewReasons, Problem> {
     let words = Words::of(context.language);
     if context.typed(TEXT).is_empty() {
         return Err(Problem::field(TEXT, words.write));
@@ -180,5 +180,5 @@ async fn show_erasure(context: &RequestContext) -> Result<PageContent, Problem> 
 async fn send_erasure(context: &RequestContext) -> Result<Done, Problem> {
     let id: ApprovalId = context.parsed_id("id")?;
     let approval = ReviewReasons::erase(context.node(), &id, context.typed("reason").to_owned()).await?;
-    Box::pin(signatures::deferred(context, format!("/approvals/{}", approval.id), approval, |_| false)).await
+    Box::pin(signatures::pending_result(context, format!("/approvals/{}", approval.id), approval, |_| false)).await
 }

@@ -10,7 +10,7 @@ use crate::records::case::{Case, translation_label};
 use crate::server::request_context::RequestContext;
 
 /// The translations of a text that an earlier text of the entry had beside another statement.
-pub(crate) async fn outdated<'a>(
+pub(crate) async fn outdated_translations<'a>(
     context: &RequestContext,
     part: &'a PublicPart,
     entry: Option<&EntryId>,
@@ -33,7 +33,7 @@ pub(crate) async fn mark_outdated(
 ) -> Result<(), Problem> {
     for Case { translated, reasons, .. } in cases {
         let Some(part) = translated else { continue };
-        for translation in outdated(context, part, entry).await? {
+        for translation in outdated_translations(context, part, entry).await? {
             let usual = translation_label(context.language, translation, false);
             for fact in reasons.iter_mut().filter(|fact| fact.label == usual) {
                 fact.label = translation_label(context.language, translation, true);

@@ -87,7 +87,7 @@ async fn send_and_show(
                     context.shared.sign_in.set_result(&context.session.id, done.message, done.marking);
                 }
                 return match done.page.map(|page| *page) {
-                    Some(PageContent { file: Some(file), .. }) => saved(file),
+                    Some(PageContent { file: Some(file), .. }) => download_response(file),
                     Some(shown) => Box::pin(frame.page(shown, &context)).await,
                     None => Redirect::to(&done.to).into_response(),
                 };
@@ -163,7 +163,7 @@ async fn show(page: &'static Page, context: RequestContext, frame: Frame) -> Res
         context.shared.connections.forget(&context.person).await;
     }
     match shown {
-        Ok(PageContent { file: Some(file), .. }) => saved(file),
+        Ok(PageContent { file: Some(file), .. }) => download_response(file),
         Ok(shown) => frame.page(shown, &context).await,
         Err(problem) => {
             // The refusal of a form was recorded already.
@@ -179,7 +179,7 @@ async fn show(page: &'static Page, context: RequestContext, frame: Frame) -> Res
 }
 
 /// A file that the browser saves instead of opening it as a page.
-fn saved(file: File) -> Response {
+fn download_response(file: File) -> Response {
     let place = format!("attachment; filename=\"{}\"", file.name);
     ([(header::CONTENT_TYPE, file.media_type.to_owned()), (header::CONTENT_DISPOSITION, place)], file.bytes)
         .into_response()

@@ -48,7 +48,7 @@ impl Change {
         let row = |Difference { path, before, after }| {
             let field = path.split('.').map(|name| language.term("field", name)).collect::<Vec<_>>().join(", ");
             let field = if path.is_empty() { words.all.to_owned() } else { field };
-            Row::new(field, &explained(language, before), &explained(language, after))
+            Row::new(field, &explain_policies(language, before), &explain_policies(language, after))
         };
         Self::of_rows(language, title, differences.into_iter().map(row).collect())
     }
@@ -84,7 +84,7 @@ impl Row {
 }
 
 /// Adds a sentence with the meaning above each policy that a form wrote.
-fn explained(language: Language, texts: Vec<String>) -> Vec<String> {
+fn explain_policies(language: Language, texts: Vec<String>) -> Vec<String> {
     let sentence = |text: &String| Access::of_policy(text).map(|(party, access)| access.in_words(language, party));
     texts.into_iter().flat_map(|text| [sentence(&text), Some(text)]).flatten().collect()
 }

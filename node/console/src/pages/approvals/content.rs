@@ -17,7 +17,7 @@ use comity_core::sharing::release_preview::ReleasePreview;
 use comity_core::values::code::Code as _;
 use serde_json::Value;
 
-use super::stated::stated;
+use super::stated::stated_texts;
 use super::withheld::SentToParties;
 use super::{documents, dossier, policies, recall, widening};
 use crate::language::Language;
@@ -115,10 +115,10 @@ impl ApprovalContent {
         Ok(Self {
             words,
             level,
-            stated: details.map(|it| stated(language, it)).unwrap_or_default(),
+            stated: details.map(|it| stated_texts(language, it)).unwrap_or_default(),
             recall: details.map(|it| recall::facts(language, it)).unwrap_or_default(),
             recall_heading: recall::heading(language, details),
-            policies: pending.and_then(|details| policies::replaced(language, details)),
+            policies: pending.and_then(|details| policies::replaced_policies_table(language, details)),
             staff: staff.map(|effects| staff::effects::table(language, &effects)),
             change: change.map(|change| Change { level, ..change }),
             cases: cases.into_iter().map(|case| Case { level, ..case }).collect(),

@@ -133,7 +133,7 @@ impl Decision {
                 let form = CompleteForm::new(context.form(), items, confirm);
                 // If the version of the approval has changed, the node refuses.
                 let form = CompleteForm { hidden: offer.shown, ..form }.hidden("etag", &approval.etag);
-                Self::Decide(form.hidden(endings::FIELD, endings::shown(approval)))
+                Self::Decide(form.hidden(endings::FIELD, endings::field_value(approval)))
             }
             ApprovalState::Running
             | ApprovalState::Done

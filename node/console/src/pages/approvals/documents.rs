@@ -95,7 +95,7 @@ pub(super) fn section(
         // Every field is shown, so that nothing is shared unseen.
         _ => {
             let facts = facts_of(&record.document).into_iter();
-            facts.map(|fact| in_words(language, withheld::noted(language, sent, record, fact))).collect()
+            facts.map(|fact| in_words(language, withheld::with_withheld_note(language, sent, record, fact))).collect()
         }
     };
     facts.push(Fact::new(words.number, record.id.to_string()));

@@ -14,7 +14,7 @@ texts! { struct Words {
 } }
 
 /// The value of [`FIELD`]. Empty for a tabling: checking it would be logged as one more opening of the proposal.
-pub(super) fn shown(approval: &Approval) -> String {
+pub(super) fn field_value(approval: &Approval) -> String {
     let is_answer = approval.ballot().is_some() || approval.set.is_some();
     if is_answer && !approval.consequences.is_empty() { approval.consequences.endings() } else { String::new() }
 }

@@ -131,7 +131,7 @@ pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Proble
     // A form that could not be accepted is shown again with its ticks.
     let is_repeated = !context.typed.is_empty();
     let struck =
-        if is_repeated { typed(context, "strike") } else { context.review(id, |review| review.struck.clone()) };
+        if is_repeated { typed_numbers(context, "strike") } else { context.review(id, |review| review.struck.clone()) };
     let mut texts: Vec<ItemText> =
         items.iter().map(|item| text(context, &approval, item, &struck)).collect::<Result<_, _>>()?;
     name_links(context, texts.iter_mut().flat_map(|text| &mut text.content.cases).collect()).await?;
@@ -209,7 +209,7 @@ fn entry_of(details: &Details) -> Option<EntryId> {
     details.action.about().entry.or_else(|| details.motion.as_ref()?.entry().cloned())
 }
 
-fn typed(context: &RequestContext, name: &str) -> BTreeSet<usize> {
+fn typed_numbers(context: &RequestContext, name: &str) -> BTreeSet<usize> {
     context.typed.all(name).filter_map(|number| number.parse().ok()).collect()
 }
 
@@ -218,6 +218,6 @@ pub(super) async fn strike(context: &RequestContext) -> Result<Done, Problem> {
     let id: ApprovalId = context.parsed_id("id")?;
     // A review is only kept with its order.
     order(context, &id).await?;
-    context.review(&id, |review| review.strike(&typed(context, "item"), &typed(context, "strike")));
+    context.review(&id, |review| review.strike(&typed_numbers(context, "item"), &typed_numbers(context, "strike")));
     Ok(Done::go_on(target(&id, context.typed("go"))))
 }

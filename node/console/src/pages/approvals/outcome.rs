@@ -202,9 +202,9 @@ pub(super) fn sentences(language: Language, outcome: &Outcome) -> Vec<String> {
         }
         Outcome::DossierApproved => one(words.dossier, &[]),
         Outcome::Tabled { .. } => one(words.tabled, &[]),
-        Outcome::Voted { choice, ballot } => on_ballot(voted(words, *choice).to_owned(), ballot),
+        Outcome::Voted { choice, ballot } => on_ballot(choice_text(words, *choice).to_owned(), ballot),
         Outcome::VoteNotCounted { counted, ballot, .. } => {
-            on_ballot(format!("{} {}", words.not_counted, voted(words, *counted)), ballot)
+            on_ballot(format!("{} {}", words.not_counted, choice_text(words, *counted)), ballot)
         }
         Outcome::BallotWithdrawn { .. } => one(words.ballot_withdrawn, &[]),
         Outcome::HoldPlaced { ballot } => on_ballot(words.hold_placed.to_owned(), ballot),
@@ -288,7 +288,7 @@ pub(super) fn sentences(language: Language, outcome: &Outcome) -> Vec<String> {
     }
 }
 
-const fn voted(words: &Words, choice: Choice) -> &'static str {
+const fn choice_text(words: &Words, choice: Choice) -> &'static str {
     match choice {
         Choice::Yes => words.voted_yes,
         Choice::No => words.voted_no,

@@ -35,7 +35,7 @@ pub(super) fn groups(language: Language, details: &Details) -> Vec<Fact> {
 }
 
 /// `None` for any other action. The node compares with the policies that are in force now, so this is only true before the decision.
-pub(super) fn replaced(language: Language, details: &Details) -> Option<Table> {
+pub(super) fn replaced_policies_table(language: Language, details: &Details) -> Option<Table> {
     let words = Words::of(language);
     let row = |preview: &PolicyPreview| {
         let replaces = match preview.replaces {
@@ -69,7 +69,7 @@ mod tests {
             (group.label.as_str(), group.values[0].text.as_str()),
             ("Group “All member states”", "Canada, Germany")
         );
-        let rows = replaced(Language::English, &details).unwrap().rows;
+        let rows = replaced_policies_table(Language::English, &details).unwrap().rows;
         assert_eq!([&rows[0][1].text, &rows[1][1].text], ["nothing: it has no policy", "version 2 of its policy"]);
     }
 }

@@ -26,7 +26,7 @@ const SHOWN_MAX: usize = 10;
 
 /// The messages that the recipients of a reply had sent before it was requested: their heading, their texts and their
 /// marking. `None` for any other approval.
-pub(super) async fn answered(
+pub(super) async fn answered_messages(
     context: &RequestContext,
     approval: &Approval,
 ) -> Result<Option<(String, Vec<Fact>, HighestMarking)>, Problem> {

@@ -121,7 +121,7 @@ pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Proble
         content: ApprovalContent::new(context, &source, 2)?,
         decision: Decision::new(context, &approval, &title, offer),
     };
-    if let Some((title, facts, of_questions)) = Box::pin(questions::answered(context, &approval)).await? {
+    if let Some((title, facts, of_questions)) = Box::pin(questions::answered_messages(context, &approval)).await? {
         page.content.documents.insert(0, (title, facts));
         marking = marking.and(&of_questions);
     }

@@ -16,7 +16,7 @@ texts! { struct Words {
 } }
 
 /// All these texts, and the reasons of the state that proposed the ballot.
-pub(super) fn stated(language: Language, details: &Details) -> Vec<Fact> {
+pub(super) fn stated_texts(language: Language, details: &Details) -> Vec<Fact> {
     let fact = |field: &str, text: &str| Fact::new(language.term("field", field), text);
     let until = |at: Option<Timestamp>| match at {
         Some(at) => fact("until", &language.end(Some(at.to_jiff()))),
@@ -107,7 +107,7 @@ mod tests {
             let values: Vec<&str> = fact.values.iter().map(|value| value.text.as_str()).collect();
             format!("{}: {}", fact.label, values.join("; "))
         };
-        stated(Language::French, &serde_json::from_value(details).unwrap()).into_iter().map(line).collect()
+        stated_texts(Language::French, &serde_json::from_value(details).unwrap()).into_iter().map(line).collect()
     }
 
     #[test]

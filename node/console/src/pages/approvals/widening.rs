@@ -96,7 +96,7 @@ impl Widening {
         let mut sentences = after.as_ref().map(|(_, new)| new.beyond(language, &old, at)).unwrap_or_default();
         sentences.extend((!is_compared && !sentences.is_empty()).then(|| words.replaces.to_owned()));
 
-        let affected = affected(details);
+        let affected = affected_records(details);
         let with_sources = affected.iter().filter(|it| it.sees == Some(release::ReleaseLevel::ReadSources)).count();
         sentences.extend((with_sources > 0).then(|| fill(words.sources, &[&with_sources.to_string()])));
         sentences.extend(details.gained.iter().filter(|it| it.has_more).map(|_| words.partly.to_owned()));
@@ -134,7 +134,7 @@ impl Widening {
 }
 
 /// The records whose sources are released come first. A decided approval has none.
-fn affected(details: &Details) -> Vec<AffectedRecord> {
+fn affected_records(details: &Details) -> Vec<AffectedRecord> {
     let mut all = Vec::new();
     for it in &details.reaches {
         all.push(AffectedRecord { record: it.record, sees: it.sees, parties: vec![it.party], widens: it.widens });

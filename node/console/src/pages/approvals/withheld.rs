@@ -58,7 +58,12 @@ impl SentToParties<'_> {
 }
 
 /// Adds the note to a fact of `facts_of`.
-pub(super) fn noted(language: Language, sent: SentToParties<'_>, record: &RecordDetails, mut fact: Fact) -> Fact {
+pub(super) fn with_withheld_note(
+    language: Language,
+    sent: SentToParties<'_>,
+    record: &RecordDetails,
+    mut fact: Fact,
+) -> Fact {
     let note = match fact.field_names().first().map(String::as_str) {
         Some(LOCATOR) if !sent.reaches.is_empty() => Words::of(language).never_sent.to_owned(),
         Some(field) if SOURCES.contains(&field) => sent.note_on_sources(language, record.id),

@@ -93,7 +93,7 @@ pub(super) async fn show(context: &RequestContext, kind: Kind) -> Result<PageCon
     // A saved file has no marking, so it has no titles.
     let untitled = rows::table(&Names { titles: &Titles::default(), ..names }, columns, &caption, &found);
     let mut links = vec![untitled.save(context)];
-    if let Some(file) = saved(context, kind, &question, untitled, unsearched) {
+    if let Some(file) = download(context, kind, &question, untitled, unsearched) {
         return Ok(file);
     }
     let record = question.filter.resource.as_deref().and_then(|id| id.parse::<RecordId>().ok());
@@ -106,12 +106,12 @@ pub(super) async fn show(context: &RequestContext, kind: Kind) -> Result<PageCon
         links.insert(0, Cell::link(words.all_details, details(None)));
         let table = |readers: &[Reader]| rows::readers(&names, &caption, readers, |key| details(Some(key)));
         let readers = Reader::all(&found);
-        let (mut listing, mut shown) = listed(context, table(&readers), &readers);
+        let (mut listing, mut shown) = paged_listing(context, table(&readers), &readers);
         let proof = proof::of_rows(context, &question, shown.iter_mut().flat_map(|it| &mut it.rows).collect()).await?;
         listing.table.rows = table(&shown).rows;
         (listing, proof)
     } else {
-        let (mut listing, mut shown) = listed(context, rows::table(&names, columns, &caption, &found), &found);
+        let (mut listing, mut shown) = paged_listing(context, rows::table(&names, columns, &caption, &found), &found);
         let proof = proof::of_rows(context, &question, shown.iter_mut().collect()).await?;
         listing.table.rows = rows::table(&names, columns, &caption, &shown).rows;
         (listing, proof)
@@ -138,7 +138,7 @@ fn about(context: &RequestContext, Question { filter, .. }: &Question) -> String
 }
 
 /// The table as a file, if that was requested. Its last columns say whom and which period it is about.
-fn saved(
+fn download(
     context: &RequestContext,
     kind: Kind,
     question: &Question,
@@ -162,7 +162,7 @@ fn saved(
 }
 
 /// The listing of a table, and the items of the rows that it shows.
-fn listed<T: Clone>(context: &RequestContext, mut table: Table, items: &[T]) -> (Listing, Vec<T>) {
+fn paged_listing<T: Clone>(context: &RequestContext, mut table: Table, items: &[T]) -> (Listing, Vec<T>) {
     // The ticks carry the positions of the rows through the listing, and are never displayed.
     for (position, row) in table.rows.iter_mut().enumerate() {
         if let Some(cell) = row.first_mut() {

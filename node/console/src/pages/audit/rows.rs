@@ -88,7 +88,7 @@ pub(super) fn table(names: &Names<'_>, kind: Kind, caption: &str, rows: &[(Touch
     let (language, words) = (names.language, Words::of(names.language));
     let who: Column<'_> = (words.who, &|touch| who(language, names.people, touch));
     let thing: Column<'_> = (words.what, &|touch| thing(language, names.titles, &touch.resource, is_any_hash(touch)));
-    let done: Column<'_> = (words.done, &|touch| done(language, touch));
+    let done: Column<'_> = (words.done, &|touch| action_cell(language, touch));
     let sees: Column<'_> = (words.sees, &|touch| sees(language, touch));
     let tried: Column<'_> = (words.tried, &|touch| action(language, &touch.action));
     let why: Column<'_> = (words.why, &|touch| why(language, touch));
@@ -117,7 +117,7 @@ pub(super) fn readers(names: &Names<'_>, caption: &str, readers: &[Reader], deta
             Some(authority) => {
                 (authority.as_str().into(), Cell::from(words.in_dossier).note(fill(words.written_by, &[&by.text])))
             }
-            None => (by, done(language, most)),
+            None => (by, action_cell(language, most)),
         };
         let sees = match most.view.as_str() {
             _ if most.part == Part::Refused => in_words(language, "view", NOTHING_SHOWN),
@@ -226,7 +226,7 @@ pub(super) fn action(language: Language, action: &str) -> Cell {
     known.unwrap_or(action).into()
 }
 
-fn done(language: Language, touch: &Touch) -> Cell {
+fn action_cell(language: Language, touch: &Touch) -> Cell {
     let words = Words::of(language);
     match touch.part {
         Part::Sent => words.received.into(),
@@ -273,7 +273,7 @@ pub(super) fn thing(language: Language, titles: &Titles, id: &str, is_any_hash: 
         return Cell::link(fill(words.policy, &[language.member(party)]), format!("/partners/{party}"));
     }
     if whole_id(id).is_none() {
-        return named(language, id);
+        return name_cell(language, id);
     }
     let kind = match id.parse::<RecordId>() {
         Ok(id) => return record(language, titles, id),
@@ -286,7 +286,7 @@ pub(super) fn thing(language: Language, titles: &Titles, id: &str, is_any_hash: 
 }
 
 /// An object that has a name in the log instead of a number.
-fn named(language: Language, name: &str) -> Cell {
+fn name_cell(language: Language, name: &str) -> Cell {
     let words = Words::of(language);
     if let Some(member) = name.strip_prefix("member/") {
         return fill(words.member, &[language.member(member)]).into();

@@ -172,6 +172,8 @@ pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
         },
     };
     let approval = action.ask(context.node(), ballot).await?;
-    signatures::deferred(context, format!("/ballots/{ballot}"), approval, |command| action.matches(command, ballot))
-        .await
+    signatures::pending_result(context, format!("/ballots/{ballot}"), approval, |command| {
+        action.matches(command, ballot)
+    })
+    .await
 }

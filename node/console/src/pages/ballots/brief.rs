@@ -264,7 +264,8 @@ async fn translation<'a>(
     let is_readers = |tag: &Slug| tag.as_str().split('-').next() == Some(context.language.code());
     let found = part.translations.iter().find(|translation| is_readers(&translation.language));
     let Some(found) = found.filter(|_| !part.language.as_ref().is_some_and(is_readers)) else { return Ok(None) };
-    let is_outdated = translations::outdated(context, part, tabled.motion().entry()).await?.contains(&found);
+    let is_outdated =
+        translations::outdated_translations(context, part, tabled.motion().entry()).await?.contains(&found);
     Ok(Some((translation_label(context.language, found, is_outdated), &found.statement_of_case)))
 }
 

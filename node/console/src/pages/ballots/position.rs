@@ -90,7 +90,7 @@ pub(in crate::pages) fn of_member(language: Language, ballot: &Ballot, member: M
 }
 
 /// The position of this ministry.
-pub(in crate::pages) fn own(context: &RequestContext, ballot: &Ballot) -> Cell {
+pub(in crate::pages) fn own_position(context: &RequestContext, ballot: &Ballot) -> Cell {
     of_member(context.language, ballot, context.person.member)
 }
 

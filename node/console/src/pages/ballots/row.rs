@@ -21,7 +21,7 @@ pub(super) fn of(context: &RequestContext, ballot: &Ballot) -> Vec<Cell> {
         Cell::link(title(language, ballot), format!("/ballots/{}", ballot.id)).note(proposer),
         position::status(language, ballot),
         Cell::from(next::sentences(language, ballot).join(" ")).sorted_by(urgency(ballot)),
-        position::own(context, ballot),
+        position::own_position(context, ballot),
         language.time(ballot.table_time).into(),
     ]
 }

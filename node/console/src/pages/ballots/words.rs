@@ -4,7 +4,7 @@ use comity_client::answer::{Ballot, BallotKind};
 
 use crate::language::Language;
 use crate::language::texts::texts;
-use crate::list::motion::{kind_of, unnamed};
+use crate::list::motion::{erased_title, kind_of};
 
 texts! { pub(super) struct Words {
     title: "Ballots", "Scrutins";
@@ -31,7 +31,7 @@ pub(in crate::pages) fn title(language: Language, ballot: &Ballot) -> String {
     let kind = kind_of(language, ballot);
     match (language, ballot.subject.as_str()) {
         (_, "") if let Some(entry) = &ballot.entry => format!("{kind} ({entry})"),
-        (_, "") if ballot.proposal.is_some() => unnamed(language).to_owned(),
+        (_, "") if ballot.proposal.is_some() => erased_title(language).to_owned(),
         // For ballots that are not about a subject, the node has only an English text. The page of the ballot has a translation.
         (Language::French, "") => kind.to_owned(),
         (Language::English, "") if ballot.kind == BallotKind::ChangeRule => kind.to_owned(),

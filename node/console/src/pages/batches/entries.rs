@@ -165,7 +165,7 @@ pub(super) async fn check(
     };
     let confirm = Confirm::new(language, sentence, words.send);
     let page = Check::new(context, selection, table(language, words.caption, rows), items, confirm);
-    PageContent::new(title, marking::chosen(context), &if has_left_out { page.unfolded() } else { page })
+    PageContent::new(title, marking::chosen_marking(context), &if has_left_out { page.unfolded() } else { page })
 }
 
 fn grounds() -> impl Iterator<Item = Ground> {
@@ -174,7 +174,8 @@ fn grounds() -> impl Iterator<Item = Ground> {
 
 pub(super) async fn review(context: &RequestContext, selection: &Selection<'_>) -> Result<Done, Problem> {
     let entries: Vec<EntryId> = selection.ids()?;
-    let requested = RequestedBatch::review(context.node(), &entries, Some(review_reasons::typed(context)?)).await?;
+    let requested =
+        RequestedBatch::review(context.node(), &entries, Some(review_reasons::read_fields(context)?)).await?;
     let is_asked = |it: &ToSign| matches!(&it.command, Command::Review(review) if entries.contains(&review.entry));
     Box::pin(report::requested(context, requested, is_asked)).await
 }

@@ -96,7 +96,7 @@ pub(super) async fn choose(context: &RequestContext) -> Result<PageContent, Prob
         let (name, own) = if pending.contains(&id) {
             (name, pending_tag(language))
         } else {
-            (name.tick(IDS, id, false), position::own(context, ballot))
+            (name.tick(IDS, id, false), position::own_position(context, ballot))
         };
         let due = ballot.due_time.map(|due| language.end(Some(due))).unwrap_or_default();
         vec![name, own, language.member(ballot.proposer.as_str()).into(), due.into()]

@@ -64,7 +64,7 @@ pub(super) fn ballots(context: &RequestContext, file: &CaseFile) -> Table {
             true => Cell::tag(words.open, Tone::Active),
             false => Cell::from(next::sentences(language, ballot).join(" ")),
         };
-        vec![link.note(language.day_of(ballot.table_time)), result, position::own(context, ballot)]
+        vec![link.note(language.day_of(ballot.table_time)), result, position::own_position(context, ballot)]
     });
     Table::new(language, words.ballots, &[words.motion, words.result, words.ours], rows.collect())
 }

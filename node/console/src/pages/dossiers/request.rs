@@ -49,7 +49,7 @@ texts! { struct Words {
 } }
 
 /// This ministry's records of a kind that belong to an entry or an attack.
-async fn own(context: &RequestContext, kind: RecordKind, about: LinkTarget) -> Result<Vec<Record>, Problem> {
+async fn own_records(context: &RequestContext, kind: RecordKind, about: LinkTarget) -> Result<Vec<Record>, Problem> {
     let filter = RecordFilter { about: Some(about), ..RecordFilter::of_kind(kind) };
     let (mut found, _) =
         Record::list(context.node(), &filter, Selection::RECORDS_MAX + Selection::LEFT_OUT_MAX).await?;
@@ -60,9 +60,9 @@ async fn own(context: &RequestContext, kind: RecordKind, about: LinkTarget) -> R
 /// The records that would go in, and the other evidence on their attacks.
 async fn records(context: &RequestContext, entry: &EntryId) -> Result<[Vec<Record>; 2], Problem> {
     let (mut exhibits, mut others) =
-        (own(context, RecordKind::Evidence, LinkTarget::Entry(entry.clone())).await?, Vec::new());
-    for attack in own(context, RecordKind::Incident, LinkTarget::Entry(entry.clone())).await? {
-        let mut found = own(context, RecordKind::Evidence, LinkTarget::Record(attack.id)).await?;
+        (own_records(context, RecordKind::Evidence, LinkTarget::Entry(entry.clone())).await?, Vec::new());
+    for attack in own_records(context, RecordKind::Incident, LinkTarget::Entry(entry.clone())).await? {
+        let mut found = own_records(context, RecordKind::Evidence, LinkTarget::Record(attack.id)).await?;
         found.retain(|new| exhibits.iter().chain(&others).all(|known| known.id != new.id));
         others.extend(found);
         exhibits.push(attack);
@@ -126,5 +126,5 @@ pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
     let choices = Choices { with_sources: ids("with_sources")?, add: ids("add")?, leave_out };
     let approval = dossier::request(context.node(), &context.parsed_id("id")?, to, intended_use, choices).await?;
     // That page names every exhibit, and the evidence that stays out.
-    Box::pin(signatures::deferred(context, format!("/approvals/{}", approval.id), approval, |_| false)).await
+    Box::pin(signatures::pending_result(context, format!("/approvals/{}", approval.id), approval, |_| false)).await
 }

@@ -63,7 +63,7 @@ pub(crate) async fn request(
 ) -> Result<Done, Problem> {
     match Record::correct(context.node(), record.id, record.etag, document).await.map_err(on_page)? {
         // There is no signed command for a correction.
-        RecordChange::Pending(approval) => signatures::deferred(context, to, *approval, |_| false).await,
+        RecordChange::Pending(approval) => signatures::pending_result(context, to, *approval, |_| false).await,
         RecordChange::Done(saved) => {
             let message = fill(Words::of(context.language).saved, &[&context.language.record_title(&saved)]);
             Ok(Done::new(to, message).marked(&saved.banner))

@@ -115,7 +115,7 @@ pub(crate) fn read(context: &RequestContext, mut marking: Marking) -> Result<Mar
 }
 
 /// The marking that was chosen in a form that is shown again. It covers what was typed.
-pub(crate) fn chosen(context: &RequestContext) -> HighestMarking {
+pub(crate) fn chosen_marking(context: &RequestContext) -> HighestMarking {
     let Ok(tier) = context.typed(TIER).parse() else { return HighestMarking::default() };
     let mut marking = Marking::originator_only(tier);
     read_into(&mut FormReader::new(context.language, context.typed.clone()), &mut marking);

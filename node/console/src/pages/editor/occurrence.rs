@@ -42,7 +42,7 @@ pub(crate) fn inputs(language: Language, prefix: &str, mention: Option<&Incident
 }
 
 /// The fields of the attack at this place of a list, with its finding.
-pub(crate) fn cited(language: Language, at: &str, mention: Option<&IncidentMention>) -> Vec<Input> {
+pub(crate) fn attack_inputs(language: Language, at: &str, mention: Option<&IncidentMention>) -> Vec<Input> {
     let (words, finding) = (Words::of(language), mention.and_then(|it| it.finding.as_deref()).unwrap_or_default());
     let mut inputs = inputs(language, &format!("{at}."), mention);
     inputs.push(Input::text(&format!("{at}.finding"), words.finding, 2, finding).hint(words.finding_hint));

@@ -138,7 +138,11 @@ fn address_of<T: Draft>(record: &Record, step: Option<&Step<T>>) -> String {
 }
 
 /// Opens a step of a record that was just created, or else its task list.
-pub(crate) fn created<T: Draft>(context: &RequestContext, record: &Record, step: Option<&Step<T>>) -> Done {
+pub(crate) fn redirect_after_create<T: Draft>(
+    context: &RequestContext,
+    record: &Record,
+    step: Option<&Step<T>>,
+) -> Done {
     let message = fill(Words::of(context.language).created, &[&context.language.record_title(record)]);
     Done::new(address_of(record, step), message).marked(&record.banner)
 }
@@ -150,7 +154,7 @@ pub(crate) fn effect(language: Language, record: &Record) -> &'static str {
 }
 
 /// The message after a change, which names the partners that had the version `before`.
-pub(crate) fn saved(language: Language, before: &Record, what: &str) -> String {
+pub(crate) fn saved_message(language: Language, before: &Record, what: &str) -> String {
     let words = Words::of(language);
     let saved = fill(words.saved, &[what]);
     let effects = [(words.withdrawn, before.losing_by_edit()), (words.kept, before.keeping_after_edit())];
@@ -233,7 +237,7 @@ impl<'a, T: Draft> StepPage<'a, T> {
         form.hidden.push((marking::BACK, context.carried(marking::BACK).to_owned()));
         form.offer_correction(language, record);
         let banners = self.editor.incidents.iter().chain([record]).map(|record| record.banner.as_str());
-        let marking = HighestMarking::of(banners).and(&marking::chosen(context));
+        let marking = HighestMarking::of(banners).and(&marking::chosen_marking(context));
         let address = format!("{}/{}", T::PATH, record.id);
         let above = vec![
             (T::list_title(language).to_owned(), T::PATH.to_owned()),
@@ -286,7 +290,7 @@ impl<'a, T: Draft> StepPage<'a, T> {
             Record::update(context.node(), record.id, record.etag, &document, correction::ends_shares(context)).await;
         let saved = saved.map_err(on_page)?;
         let sentences = [
-            Some(self::saved(language, record, (self.step.title)(language))),
+            Some(self::saved_message(language, record, (self.step.title)(language))),
             edited.has_other_changes.then(|| words.combined.to_owned()),
         ];
         Ok(Done::new(to, sentences.into_iter().flatten().collect::<Vec<_>>().join(" ")).marked(&saved.banner))

@@ -53,7 +53,7 @@ struct Attach {
 }
 
 /// The ticked targets. With one more than a reference can have, the node refuses them.
-fn ticked(context: &RequestContext, name: &str) -> BTreeSet<LinkTarget> {
+fn ticked_targets(context: &RequestContext, name: &str) -> BTreeSet<LinkTarget> {
     context.typed.all(name).filter_map(|link| link.parse().ok()).take(Proposal::MAX_ITEMS + 1).collect()
 }
 
@@ -65,7 +65,7 @@ pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Proble
     }
     let about = context.query_value(ABOUT).parse::<LinkTarget>().ok();
     let name = context.searched();
-    let mut links = ticked(context, ADD);
+    let mut links = ticked_targets(context, ADD);
     links.extend(Box::pin(targets::search(context, name)).await?);
     links.extend(evidence.links.iter().chain(&about).cloned());
     let all = Target::of(context, Vec::from_iter(links)).await?;
@@ -100,8 +100,8 @@ pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Proble
 /// Only what was ticked changes, so a colleague's changes since the page was opened stay.
 pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
     let (language, (record, mut evidence)) = (context.language, own_evidence(context).await?);
-    let (before, removed) = (evidence.links.clone(), ticked(context, REMOVE));
-    let added = Vec::from_iter(ticked(context, ADD).into_iter().filter(|link| !before.contains(link)));
+    let (before, removed) = (evidence.links.clone(), ticked_targets(context, REMOVE));
+    let added = Vec::from_iter(ticked_targets(context, ADD).into_iter().filter(|link| !before.contains(link)));
     // The node would hide a link to an unknown record from everybody, and nobody could remove it.
     if Target::of(context, added.clone()).await?.iter().any(|target| !target.is_available) {
         return Err(Problem::field(ADD, Words::of(language).gone));
@@ -118,5 +118,5 @@ pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
     }
     let saved =
         Record::update(context.node(), record.id, record.etag, &document, correction::ends_shares(context)).await?;
-    Ok(Done::new(to, step_page::saved(language, &record, &language.record_title(&saved))).marked(&saved.banner))
+    Ok(Done::new(to, step_page::saved_message(language, &record, &language.record_title(&saved))).marked(&saved.banner))
 }

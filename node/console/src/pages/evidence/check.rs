@@ -54,11 +54,11 @@ struct Page {
 
 /// `None` if the reader has no fingerprint to compare with.
 pub(super) fn link(language: Language, record: &Record) -> Option<Cell> {
-    registered(record).map(|_| Cell::link(Words::of(language).title, format!("/evidence/{}/check", record.id)))
+    registered_hash(record).map(|_| Cell::link(Words::of(language).title, format!("/evidence/{}/check", record.id)))
 }
 
 /// The fingerprint and the size.
-fn registered(record: &Record) -> Option<(Hex32, Option<u64>)> {
+fn registered_hash(record: &Record) -> Option<(Hex32, Option<u64>)> {
     let sources = record.own_document().ok().map(|own| own.sources_body()).or_else(|| record.sources_body());
     let Some(SourcesBody::Evidence(sources)) = sources else { return None };
     Some((sources.sha256?, sources.bytes.map(|bytes| bytes.get())))
@@ -70,7 +70,7 @@ pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Proble
     if record.kind != RecordKind::Evidence {
         return Err(Problem::Missing);
     }
-    if registered(&record).is_none() {
+    if registered_hash(&record).is_none() {
         let page = RecordPage { warning: words.unknown.to_owned(), ..RecordPage::default() };
         return page.below(context, words.title, &record).await;
     }
@@ -94,7 +94,7 @@ pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
     let words = Words::of(context.language);
     let labels = new::Words::of(context.language);
     let record = record_of(context).await?;
-    let (expected, expected_bytes) = registered(&record).ok_or(Problem::Missing)?;
+    let (expected, expected_bytes) = registered_hash(&record).ok_or(Problem::Missing)?;
     let found = context.typed("sha256").to_lowercase().parse::<Hex32>();
     let found = found.map_err(|_| Problem::field("sha256", labels.no_sha256))?;
     let bytes = Some(context.typed("bytes")).filter(|typed| !typed.is_empty()).map(str::parse::<u64>).transpose();

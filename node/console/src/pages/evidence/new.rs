@@ -104,8 +104,11 @@ pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Proble
         confirm: Confirm::new(language, words.sentence, words.send),
     };
     // The name stays out of the title, which browsers keep in their history.
-    let content =
-        PageContent::new(words.title, targets::marking(target.as_slice()).and(&marking::chosen(context)), &page)?;
+    let content = PageContent::new(
+        words.title,
+        targets::marking(target.as_slice()).and(&marking::chosen_marking(context)),
+        &page,
+    )?;
     let Some(Target { cell, .. }) = target else { return Ok(content) };
     Ok(content.caption(&cell.text).breadcrumbs(vec![(cell.text, cell.to)]))
 }

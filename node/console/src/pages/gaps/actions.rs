@@ -64,7 +64,7 @@ pub(super) fn of_gap(language: Language, gap: &Gap, step: GapStep, has_pair: boo
     let amend = || Cell::link(words.amend, format!("/proposals/new?entry={entry}"));
     let mut links = Vec::from_iter(has_pair.then(|| with_gap(words.decide, PAIR_PATH)));
     links.extend(match step {
-        GapStep::Finish => Vec::from_iter(gap.drafted.as_ref().map(|it| drafted(language, it))),
+        GapStep::Finish => Vec::from_iter(gap.drafted.as_ref().map(|it| draft_link(language, it))),
         GapStep::Attach => vec![batch(Batch::Attach), form(words.attach, "measure")],
         GapStep::Replace => vec![batch(Batch::Replace), form(words.attach, "measure"), form(words.end, "end")],
         GapStep::End => vec![batch(Batch::End)],
@@ -90,7 +90,7 @@ pub(super) fn of_gap(language: Language, gap: &Gap, step: GapStep, has_pair: boo
 }
 
 /// The link to what was drafted for a gap.
-pub(super) fn drafted(language: Language, drafted: &GapDraftId) -> Cell {
+pub(super) fn draft_link(language: Language, drafted: &GapDraftId) -> Cell {
     match drafted {
         GapDraftId::Proposal(id) => Cell::link(Words::of(language).see_draft, format!("/proposals/{id}")),
         GapDraftId::Approval(id) => Cell::link(Words::of(language).see_approval, format!("/approvals/{id}")),

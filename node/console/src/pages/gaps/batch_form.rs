@@ -43,7 +43,7 @@ async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
         return check(context, batch, &selection).await;
     }
     let [title, intro, ..] = batch.texts(context.language);
-    let mut gaps = batch.gaps(context, &found::asked(context)?).await?;
+    let mut gaps = batch.gaps(context, &found::requested_filter(context)?).await?;
     // Remarks and reasons are offered only to somebody who has asked for them, and not among the routine.
     if batch == Batch::Amend && [KIND, GAP, LIKE].iter().all(|name| context.query_value(name).is_empty()) {
         gaps.retain(|(_, step)| *step != GapStep::ReadAndAmend);

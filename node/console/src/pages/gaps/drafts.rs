@@ -103,7 +103,7 @@ pub(super) async fn create(context: &RequestContext, batch: Batch, gaps: &[Gap])
         imposes: context.typed.all(IMPOSES).map(str::parse).collect::<Result<_, _>>().map_err(|_| Problem::OldForm)?,
         overwrite: false,
     };
-    let asked = GapFilter { programmes: found::asked(context)?.programmes, ..GapFilter::default() };
+    let asked = GapFilter { programmes: found::requested_filter(context)?.programmes, ..GapFilter::default() };
     let filter = if replaces {
         let entries = gaps.iter().filter_map(|gap| gap.entry.clone()).collect();
         GapFilter { entries, ..asked }.for_measures(node.member())

@@ -18,7 +18,7 @@ pub(super) const LIKE: &str = "like";
 pub(super) const PROGRAMME: &str = "programme";
 
 /// The gaps that the values after `?` select.
-pub(in crate::pages) fn asked(context: &RequestContext) -> Result<GapFilter, Problem> {
+pub(in crate::pages) fn requested_filter(context: &RequestContext) -> Result<GapFilter, Problem> {
     fn parsed<T: std::str::FromStr>(text: &str) -> Result<Vec<T>, Problem> {
         [text].into_iter().filter(|it| !it.is_empty()).map(|it| it.parse().map_err(|_| Problem::Missing)).collect()
     }
@@ -43,8 +43,8 @@ pub(in crate::pages) async fn read(
     Ok((gaps.into_iter().zip(next).collect(), steps))
 }
 
-/// The entries with one of the [`asked`] gaps that a review or a delisting closes.
+/// The entries with one of the [`requested_filter`] gaps that a review or a delisting closes.
 pub(in crate::pages) async fn entries_to_review(context: &RequestContext) -> Result<BTreeSet<EntryId>, Problem> {
-    let (gaps, _) = read(context, &asked(context)?).await?;
+    let (gaps, _) = read(context, &requested_filter(context)?).await?;
     Ok(gaps.into_iter().filter(|(_, step)| *step == GapStep::Review).filter_map(|(gap, _)| gap.entry).collect())
 }

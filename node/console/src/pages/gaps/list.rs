@@ -58,7 +58,7 @@ struct Group {
 }
 
 pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words, filter) = (context.language, Words::of(context.language), found::asked(context)?);
+    let (language, words, filter) = (context.language, Words::of(context.language), found::requested_filter(context)?);
     let (mut gaps, steps) = found::read(context, &filter).await?;
     let scope = ScopeVersion::get(context.node(), 0).await?.scope().map_err(|_| Problem::NotMade)?;
     gaps.sort_by_key(|(_, step)| *step);

@@ -109,5 +109,5 @@ pub(super) async fn draft(context: &RequestContext) -> Result<Done, Problem> {
     let Some(drafted) = gap.drafted else {
         return Ok(Done::new(gap_address(&gap.id), drafts::not_drafted(context.language)));
     };
-    Ok(Done::new(actions::drafted(context.language, &drafted).to, words.drafted_already))
+    Ok(Done::new(actions::draft_link(context.language, &drafted).to, words.drafted_already))
 }

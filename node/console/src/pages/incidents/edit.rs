@@ -11,7 +11,7 @@ use crate::messages::problem::Problem;
 use crate::pages::editor::input::Group;
 use crate::pages::editor::reader::FormReader;
 use crate::pages::editor::step::Draft as _;
-use crate::pages::editor::step_page::{StepForm, StepPage, created};
+use crate::pages::editor::step_page::{StepForm, StepPage, redirect_after_create};
 use crate::pages::editor::{marking, task_list};
 use crate::server::request_context::RequestContext;
 
@@ -25,7 +25,7 @@ pub(super) fn show_new(context: &RequestContext) -> Result<PageContent, Problem>
     let mut inputs = form::facts(context.language, None);
     inputs.push(marking::tier_input(context.language, Tier::Restricted));
     let form = StepForm::first(context, words.intro.to_owned(), vec![Group::plain(inputs)]);
-    PageContent::new(words.title, marking::chosen(context), &form)
+    PageContent::new(words.title, marking::chosen_marking(context), &form)
 }
 
 pub(super) async fn create(context: &RequestContext) -> Result<Done, Problem> {
@@ -36,7 +36,7 @@ pub(super) async fn create(context: &RequestContext) -> Result<Done, Problem> {
     reader.check()?;
     let document = Document::Incident(incident.ok_or(Problem::NotMade)?);
     // This form had the fields of the first step.
-    Ok(created(context, &Record::create(context.node(), &document, None).await?, Incident::STEPS.get(1)))
+    Ok(redirect_after_create(context, &Record::create(context.node(), &document, None).await?, Incident::STEPS.get(1)))
 }
 
 async fn own_incident(context: &RequestContext) -> Result<(Record, Incident), Problem> {

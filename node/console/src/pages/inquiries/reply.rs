@@ -38,13 +38,13 @@ texts! { struct Words {
     not_named: "Its marking does not name the requester.", "Son marquage ne désigne pas le demandeur.";
 } }
 
-async fn received(context: &RequestContext) -> Result<Record, Problem> {
+async fn received_inquiry(context: &RequestContext) -> Result<Record, Problem> {
     let found = InquiryStatus::list(context.node(), Some(context.parsed_id("id")?)).await?.pop();
     found.map(|it| it.record).filter(|record| record.originator != context.person.member).ok_or(Problem::Missing)
 }
 
 pub(super) async fn answer_form(context: &RequestContext) -> Result<PageContent, Problem> {
-    let (words, inquiry) = (Words::of(context.language), received(context).await?);
+    let (words, inquiry) = (Words::of(context.language), received_inquiry(context).await?);
     let mut own = InquiryStatus::fitting_records(context.node(), inquiry.id).await?;
     own.retain(|record| record.originator == context.person.member);
     let hint =
@@ -94,7 +94,7 @@ async fn choices(context: &RequestContext, own: &[Record], asker: MemberId) -> R
 }
 
 pub(super) async fn decline_form(context: &RequestContext) -> Result<PageContent, Problem> {
-    let (words, inquiry) = (Words::of(context.language), received(context).await?);
+    let (words, inquiry) = (Words::of(context.language), received_inquiry(context).await?);
     form(context, &inquiry, words.decline_lead, Vec::new()).below(context, words.decline, &inquiry).await
 }
 
@@ -130,5 +130,5 @@ pub(super) async fn send(context: &RequestContext, records: Option<&[RecordId]>)
     let (id, etag) = (context.parsed_id("id")?, context.typed("etag").parse().map_err(|_| Problem::Missing)?);
     let approval = InquiryStatus::reply(context.node(), (id, Some(etag)), records).await?;
     // There is no signed command for sharing.
-    Box::pin(signatures::deferred(context, format!("/inquiries/{id}"), approval, |_| false)).await
+    Box::pin(signatures::pending_result(context, format!("/inquiries/{id}"), approval, |_| false)).await
 }

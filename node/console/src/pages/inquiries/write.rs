@@ -15,7 +15,7 @@ use crate::messages::problem::Problem;
 use crate::pages::editor::input::{Group, Input};
 use crate::pages::editor::reader::FormReader;
 use crate::pages::editor::step::{Draft, State, Step};
-use crate::pages::editor::step_page::{StepForm, StepPage, created};
+use crate::pages::editor::step_page::{StepForm, StepPage, redirect_after_create};
 use crate::pages::editor::{lines, marking, occurrence, task_list};
 use crate::pages::proposals::share;
 use crate::pages::record_page::for_operator;
@@ -55,7 +55,7 @@ impl Draft for Inquiry {
             groups: |editor, inquiry| {
                 let (language, words) = (editor.context.language, Words::of(editor.context.language));
                 let attacks = editor.items("incidents", [words.numbered, words.new], &inquiry.incidents, |at, it| {
-                    occurrence::cited(language, at, it)
+                    occurrence::attack_inputs(language, at, it)
                 });
                 [inputs(language, Some(inquiry))].into_iter().chain(attacks).collect()
             },
@@ -128,12 +128,16 @@ fn not_past(language: Language, due: Date) -> Result<Date, &'static str> {
 
 pub(super) async fn show_new(context: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (context.language, Words::of(context.language));
-    let attack = Group::titled(words.new, "", occurrence::cited(language, "incidents[new]", None));
+    let attack = Group::titled(words.new, "", occurrence::attack_inputs(language, "incidents[new]", None));
     let marked =
         marking::groups(language, &roster::others(context).await?, &Marking::originator_only(Tier::Restricted));
     let marked = marked.into_iter().map(|group| Group::titled(marking::Words::of(language).title, "", group.inputs));
     let groups = [inputs(language, None), attack].into_iter().chain(marked).collect();
-    PageContent::new(words.title, marking::chosen(context), &StepForm::first(context, words.intro.to_owned(), groups))
+    PageContent::new(
+        words.title,
+        marking::chosen_marking(context),
+        &StepForm::first(context, words.intro.to_owned(), groups),
+    )
 }
 
 pub(super) async fn create(context: &RequestContext) -> Result<Done, Problem> {
@@ -143,17 +147,17 @@ pub(super) async fn create(context: &RequestContext) -> Result<Done, Problem> {
     reader.check()?;
     let record = Record::create(context.node(), &inquiry.into_document(), None).await;
     let record = record.map_err(|error| reader.on_page(error.into()))?;
-    Ok(Done { to: format!("/inquiries/{}", record.id), ..created::<Inquiry>(context, &record, None) })
+    Ok(Done { to: format!("/inquiries/{}", record.id), ..redirect_after_create::<Inquiry>(context, &record, None) })
 }
 
-async fn own(context: &RequestContext) -> Result<(Record, Inquiry), Problem> {
+async fn own_inquiry(context: &RequestContext) -> Result<(Record, Inquiry), Problem> {
     let record = for_operator(context).await?;
     let Ok(Document::Inquiry(inquiry)) = record.own_document() else { return Err(Problem::Missing) };
     Ok((record, inquiry))
 }
 
 pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
-    let (record, inquiry) = own(context).await?;
+    let (record, inquiry) = own_inquiry(context).await?;
     let content = match StepPage::open(context, &record, &inquiry).await? {
         Some(page) => page.show()?,
         None => task_list::show(context, &record, &inquiry, Vec::new(), Vec::new())?,
@@ -162,12 +166,12 @@ pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Proble
 }
 
 pub(super) async fn replace(context: &RequestContext) -> Result<Done, Problem> {
-    let (record, inquiry) = own(context).await?;
+    let (record, inquiry) = own_inquiry(context).await?;
     let page = StepPage::open(context, &record, &inquiry).await?.ok_or(Problem::Missing)?;
     Box::pin(page.save(page.read()?)).await
 }
 
 pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
-    not_past(context.language, own(context).await?.1.due).map_err(|why| Problem::field("parties", why))?;
+    not_past(context.language, own_inquiry(context).await?.1.due).map_err(|why| Problem::field("parties", why))?;
     share::ask(context, context.path.clone()).await
 }

@@ -101,7 +101,7 @@ pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
     let measure = typed_measure(context)?;
     let approval = answer::measure::attach(context.node(), &entry, &measure).await?;
     let is_asked = |command: &Command| matches!(command, Command::AttachMeasure(attach) if attach.entry == entry && attach.measure == measure);
-    signatures::deferred(context, format!("/list/{entry}"), approval, is_asked).await
+    signatures::pending_result(context, format!("/list/{entry}"), approval, is_asked).await
 }
 
 pub(in crate::pages) fn typed_measure(context: &RequestContext) -> Result<Measure, Problem> {

@@ -94,5 +94,5 @@ pub(super) async fn table_motion(context: &RequestContext, to: String, motion: M
     }
     let approval = Ballot::table_motion(context.node(), &motion, &statement).await?;
     let text = Statement { statement };
-    signatures::deferred(context, to, approval.clone(), |command| approval.tables(command, &motion, &text)).await
+    signatures::pending_result(context, to, approval.clone(), |command| approval.tables(command, &motion, &text)).await
 }

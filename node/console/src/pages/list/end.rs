@@ -88,5 +88,5 @@ pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
     let ended = language.read_date(context.typed("ended")).map_err(|why| Problem::field("ended", why))?;
     let approval = comity_client::answer::measure::end(context.node(), &id, &measure, ended).await?;
     let is_asked = |command: &Command| matches!(command, Command::EndMeasure(end) if end.entry == id && end.measure == measure && end.ended == ended);
-    signatures::deferred(context, format!("/list/{id}"), approval, is_asked).await
+    signatures::pending_result(context, format!("/list/{id}"), approval, is_asked).await
 }

@@ -33,13 +33,13 @@ pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Proble
         Confirm::new(language, words.sentence, words.send),
     );
     let page = FormPage { intro: words.intro.to_owned(), ask };
-    let page = PageContent::new(fill(words.title, &[&name(&entry)]), marking::chosen(context), &page)?;
+    let page = PageContent::new(fill(words.title, &[&name(&entry)]), marking::chosen_marking(context), &page)?;
     page.breadcrumbs(breadcrumbs(language, &entry)).with_undecided(context, &entry.id).await
 }
 
 pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
     let id: EntryId = context.parsed_id("id")?;
-    let approval = Entry::review(context.node(), &id, Some(review_reasons::typed(context)?)).await?;
+    let approval = Entry::review(context.node(), &id, Some(review_reasons::read_fields(context)?)).await?;
     let is_asked = |command: &Command| matches!(command, Command::Review(review) if review.entry == id);
-    signatures::deferred(context, format!("/list/{id}"), approval, is_asked).await
+    signatures::pending_result(context, format!("/list/{id}"), approval, is_asked).await
 }

@@ -8,7 +8,7 @@ use comity_client::answer::{Candidate, MatchDecision, MatchedSubject, MixedText,
 use comity_core::messages::reason::Reason;
 use comity_core::subjects::subject::SourceRecord;
 
-use super::words::{Words as Labels, decided, support};
+use super::words::{Words as Labels, decision_cells, support};
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
@@ -70,7 +70,7 @@ struct Pair {
 
 /// The undecided pairs: those of the gap in the address, those in the way of its kind of gaps, or else all.
 async fn queue(context: &RequestContext) -> Result<Vec<Candidate>, Problem> {
-    let filter = found::asked(context)?;
+    let filter = found::requested_filter(context)?;
     if filter.ids.is_empty() && filter.kinds.is_empty() {
         return Ok(UndecidedPairs::get(context.node()).await?.all().cloned().collect());
     }
@@ -90,7 +90,7 @@ fn address_after(context: &RequestContext, skipped: usize) -> String {
 }
 
 /// The two records that the address or the form names.
-fn named(context: &RequestContext) -> Option<[SourceRecord; 2]> {
+fn requested_pair(context: &RequestContext) -> Option<[SourceRecord; 2]> {
     Some([context.carried("a").parse().ok()?, context.carried("b").parse().ok()?])
 }
 
@@ -99,7 +99,7 @@ pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Proble
     let queue = Box::pin(queue(context)).await?;
     let next =
         queue.get(context.query_value(SKIPPED).parse().unwrap_or(0)).map(|pair| [pair.a.clone(), pair.b.clone()]);
-    let Some([a, b]) = named(context).or(next) else { return finished(context, queue.len()) };
+    let Some([a, b]) = requested_pair(context).or(next) else { return finished_page(context, queue.len()) };
     let (at, pair) = queue.iter().enumerate().find(|(_, pair)| pair.a == a && pair.b == b).unzip();
     let subjects = [MatchedSubject::get(context.node(), &a).await?, MatchedSubject::get(context.node(), &b).await?];
 
@@ -141,7 +141,7 @@ async fn earlier(
     let is_ours = |record: &SourceRecord| subjects.iter().flat_map(|it| &it.records).any(|it| it.record == *record);
     let (mut facts, mut related) = (Vec::new(), Vec::new());
     for it in MatchDecision::all(context.node()).await?.iter().filter(|it| is_ours(&it.a) && is_ours(&it.b)) {
-        let [what, when] = decided(context, it);
+        let [what, when] = decision_cells(context, it);
         if pair.contains(&&it.a) && pair.contains(&&it.b) {
             facts.extend(Fact::several(labels.decision, [what, when]));
         } else {
@@ -157,7 +157,7 @@ async fn earlier(
     Ok(facts.into_iter().chain(Fact::several(words.related, related)).collect())
 }
 
-fn finished(context: &RequestContext, skipped: usize) -> Result<PageContent, Problem> {
+fn finished_page(context: &RequestContext, skipped: usize) -> Result<PageContent, Problem> {
     let words = Words::of(context.language);
     let again =
         (skipped > 0).then(|| Cell::link(fill(words.skipped, &[&skipped.to_string()]), address_after(context, 0)));
@@ -167,12 +167,14 @@ fn finished(context: &RequestContext, skipped: usize) -> Result<PageContent, Pro
 
 pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
     let (language, words) = (context.language, Words::of(context.language));
-    let ([a, b], is_same) = named(context).zip(context.typed("is_same").parse().ok()).ok_or(Problem::OldForm)?;
+    let ([a, b], is_same) =
+        requested_pair(context).zip(context.typed("is_same").parse().ok()).ok_or(Problem::OldForm)?;
     let reason = context.typed(if context.typed("because").is_empty() { "evidence" } else { "because" }).to_owned();
     let new = NewMatchDecision { a, b, is_same, reason, force: context.typed("anyway") == "yes" };
     let made = MatchDecision::decide(context.node(), &new).await?;
 
-    let ([a, b], [what, _]) = ([&made.a, &made.b].map(|it| source_record(language, it)), decided(context, &made));
+    let ([a, b], [what, _]) =
+        ([&made.a, &made.b].map(|it| source_record(language, it)), decision_cells(context, &made));
     let mut sentences = vec![fill(words.recorded, &[&a, &b, &what.text.to_lowercase()])];
     sentences.extend((!made.withdrawn.is_empty()).then(|| fill(words.withdrawn, &[&made.withdrawn.len().to_string()])));
     let mixed = if is_same { Vec::new() } else { MixedText::list(context.node(), Some(&made.a)).await? };

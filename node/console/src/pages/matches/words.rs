@@ -39,7 +39,7 @@ pub(super) fn support(language: Language, support: CandidateSupport) -> Cell {
 }
 
 /// What was decided and why, and when and by whom.
-pub(super) fn decided(context: &RequestContext, decision: &MatchDecision) -> [Cell; 2] {
+pub(super) fn decision_cells(context: &RequestContext, decision: &MatchDecision) -> [Cell; 2] {
     let words = Words::of(context.language);
     let (text, tone) = if decision.is_same { (words.same, Tone::Calm) } else { (words.different, Tone::Neutral) };
     let when = Cell::from(context.language.time(decision.time)).note(context.colleague(&decision.author.to_string()));

@@ -26,5 +26,5 @@ pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Proble
 
 pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
     let current = PartnerPolicy::of(context).await?;
-    Ok(Done::go_on(form::address_of(&format!("{}/preview", current.address()), &form::chosen(context)?)))
+    Ok(Done::go_on(form::address_of(&format!("{}/preview", current.address()), &form::chosen_access(context)?)))
 }

@@ -86,12 +86,12 @@ pub(super) fn offer(context: &RequestContext, in_force: Option<&Access>) -> Acce
         until: context
             .field("until", words.until)
             .hint(words.until_hint)
-            .value(chosen.until.map(|until| written(language, until)).unwrap_or_default()),
+            .value(chosen.until.map(|until| format_end(language, until)).unwrap_or_default()),
     }
 }
 
 /// Writes an end: as a last day, or as a time if it is in the middle of a day.
-fn written(language: Language, until: Timestamp) -> String {
+fn format_end(language: Language, until: Timestamp) -> String {
     let local = until.to_jiff().to_zoned_datetime(time_zone::local());
     match local.date().yesterday() {
         Ok(last) if local.time() == Time::midnight() => language.day(last),
@@ -100,7 +100,7 @@ fn written(language: Language, until: Timestamp) -> String {
 }
 
 /// The choices in the form that was sent, or else in the address.
-pub(super) fn chosen(context: &RequestContext) -> Result<Access, Problem> {
+pub(super) fn chosen_access(context: &RequestContext) -> Result<Access, Problem> {
     read(context.language, if context.typed.is_empty() { &context.query } else { &context.typed })
 }
 
@@ -168,7 +168,7 @@ mod tests {
         let (_, query) =
             address_of("preview", &chosen).split_once('?').map(|(a, b)| (a.to_owned(), b.to_owned())).unwrap();
         assert_eq!(read(Language::French, &Fields::read(query.as_bytes())).unwrap(), chosen);
-        assert_eq!(written(Language::English, chosen.until.unwrap()), "7 February 2099");
+        assert_eq!(format_end(Language::English, chosen.until.unwrap()), "7 February 2099");
     }
 
     #[test]

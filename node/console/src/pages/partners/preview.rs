@@ -82,7 +82,7 @@ pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Proble
     ensure_officer(context)?;
     let (language, words) = (context.language, Words::of(context.language));
     let current = PartnerPolicy::of(context).await?;
-    let (party, then) = (current.party, form::chosen(context)?);
+    let (party, then) = (current.party, form::chosen_access(context)?);
     let simulated = Simulation::get(context.node(), party, then.to_policy(Some(party))).await?;
     let blocked = BlockedAnswers::to(context, party).await?;
     let marking =
@@ -134,9 +134,9 @@ pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Proble
 
 pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
     let current = PartnerPolicy::of(context).await?;
-    let text = form::chosen(context)?.to_policy(Some(current.party));
+    let text = form::chosen_access(context)?.to_policy(Some(current.party));
     ensure_unchanged(context, &current.version().to_string())?;
     let approval = Policy::apply(context.node(), current.party, text, Some(current.version())).await?;
     // There is no signed command for a policy.
-    signatures::deferred(context, current.address(), approval, |_| false).await
+    signatures::pending_result(context, current.address(), approval, |_| false).await
 }

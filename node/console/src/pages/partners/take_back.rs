@@ -94,5 +94,5 @@ pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
         (_, false) => HeldRecords::take_back(context.node(), party, &records).await?,
     };
     // There is no signed command for this.
-    Box::pin(signatures::deferred(context, format!("/partners/{party}/records"), approval, |_| false)).await
+    Box::pin(signatures::pending_result(context, format!("/partners/{party}/records"), approval, |_| false)).await
 }

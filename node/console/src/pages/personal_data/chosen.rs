@@ -56,7 +56,7 @@ texts! { struct Words {
 pub(super) async fn show_erasure(context: &RequestContext) -> Result<PageContent, Problem> {
     let language = context.language;
     let words = Words::of(language);
-    let ids = ticked(context)?;
+    let ids = ticked_records(context)?;
     let preview = match ids[..] {
         [] => return elsewhere(words, words.erasure, words.none, search_link(words)),
         [id] => {
@@ -103,13 +103,13 @@ pub(super) async fn send_erasure(context: &RequestContext) -> Result<Done, Probl
     if reason.is_empty() {
         return Err(Problem::field("reason", Words::of(context.language).no_reason));
     }
-    let approval = ErasuresPreview::request(context.node(), &ticked(context)?, reason.to_owned()).await?;
-    Box::pin(signatures::deferred(context, format!("/approvals/{}", approval.id), approval, |_| false)).await
+    let approval = ErasuresPreview::request(context.node(), &ticked_records(context)?, reason.to_owned()).await?;
+    Box::pin(signatures::pending_result(context, format!("/approvals/{}", approval.id), approval, |_| false)).await
 }
 
 pub(super) fn show_copy(context: &RequestContext) -> Result<PageContent, Problem> {
     let words = Words::of(context.language);
-    let ids = ticked(context)?;
+    let ids = ticked_records(context)?;
     if ids.is_empty() {
         return elsewhere(words, words.copy, words.none, search_link(words));
     }
@@ -120,7 +120,8 @@ pub(super) fn show_copy(context: &RequestContext) -> Result<PageContent, Problem
 }
 
 pub(super) async fn send_copy(context: &RequestContext) -> Result<Done, Problem> {
-    let mut copy = ApplicantCopy::get(context.node(), &ticked(context)?, context.typed("include") == "sources").await?;
+    let mut copy =
+        ApplicantCopy::get(context.node(), &ticked_records(context)?, context.typed("include") == "sources").await?;
     copy.of_partners += context.typed(OF_PARTNERS).parse::<u16>().map_or(0, usize::from);
     let bytes = applicant_copy(context.language, &copy)?.into_bytes();
     let file = File { name: "personal-data.html".to_owned(), media_type: "text/html; charset=utf-8", bytes };
@@ -128,7 +129,7 @@ pub(super) async fn send_copy(context: &RequestContext) -> Result<Done, Problem>
 }
 
 /// The ticked records. Their ids come first in the address, which so contains no person's name, and then in the form.
-fn ticked(context: &RequestContext) -> Result<Vec<RecordId>, Problem> {
+fn ticked_records(context: &RequestContext) -> Result<Vec<RecordId>, Problem> {
     if context.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }

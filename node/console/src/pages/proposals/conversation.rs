@@ -254,7 +254,7 @@ pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
             .await
             .unwrap_or_default();
     }
-    let done = signatures::deferred(context, format!("/proposals/{}", proposal.id), approval, |_| false).await?;
+    let done = signatures::pending_result(context, format!("/proposals/{}", proposal.id), approval, |_| false).await?;
     Ok(with_warnings(context, done, &reached))
 }
 
@@ -275,7 +275,8 @@ async fn answer(context: &RequestContext, proposal: &Record) -> Result<Done, Pro
     let reached = request.preview(context.node()).await?;
     // The form makes two changes, and each needs a request id of its own.
     let approval = request.send(&context.node().with_request_id(format!("{}-share", context.request_id()))).await?;
-    let mut done = signatures::deferred(context, format!("/proposals/{}", proposal.id), approval, |_| false).await?;
+    let mut done =
+        signatures::pending_result(context, format!("/proposals/{}", proposal.id), approval, |_| false).await?;
     done.message.extend(share_again(context, proposal, &request.parties).map(|(sentence, _)| format!(" {sentence}")));
     Ok(with_warnings(context, done, &reached))
 }

@@ -41,7 +41,7 @@ pub(super) async fn status(context: &RequestContext, message: &Record) -> Result
         let with = fill(words.with, &[&language.the_states(message.shared_with.iter().map(MemberId::as_str))]);
         cells.push(Cell::tag(words.shared, Tone::Active).note(with));
     }
-    cells.extend(blocked(context, message).await);
+    cells.extend(blocked_tags(context, message).await);
     if message.shared_with.is_empty() && context.person.role == Role::Operator {
         cells.push(Cell::link(words.withdraw, format!("/records/{}/withdraw", message.id)));
     }
@@ -49,7 +49,7 @@ pub(super) async fn status(context: &RequestContext, message: &Record) -> Result
 }
 
 /// One tag for each partner that sees nothing of it.
-async fn blocked(context: &RequestContext, message: &Record) -> Vec<Cell> {
+async fn blocked_tags(context: &RequestContext, message: &Record) -> Vec<Cell> {
     let (language, words) = (context.language, Words::of(context.language));
     let unseen: Vec<&Share> = message.all_shares.iter().filter(|share| share.sees_nothing).collect();
     let mut reached = Vec::new();

@@ -20,7 +20,7 @@ use crate::messages::problem::Problem;
 use crate::pages::editor::input::Group;
 use crate::pages::editor::reader::FormReader;
 use crate::pages::editor::step::{Draft as _, State};
-use crate::pages::editor::step_page::{StepForm, StepPage, created};
+use crate::pages::editor::step_page::{StepForm, StepPage, redirect_after_create};
 use crate::pages::editor::{marking, task_list};
 use crate::server::request_context::RequestContext;
 
@@ -107,7 +107,8 @@ pub(super) async fn show_new(context: &RequestContext) -> Result<PageContent, Pr
     inputs.extend(original.is_none().then(|| marking::tier_input(context.language, proposal.marking.tier)));
     let mut form = StepForm::first(context, intro, vec![Group::plain(inputs)]);
     form.hidden.extend(["entry", "record", "copy"].map(|name| (name, context.carried(name).to_owned())));
-    let marking = original.map_or_else(|| marking::chosen(context), |it| HighestMarking::of([it.banner.as_str()]));
+    let marking =
+        original.map_or_else(|| marking::chosen_marking(context), |it| HighestMarking::of([it.banner.as_str()]));
     PageContent::new(title, marking, &form)
 }
 
@@ -127,7 +128,7 @@ pub(super) async fn create(context: &RequestContext) -> Result<Done, Problem> {
             .await?;
     // A copy and an amendment are complete, so the person chooses the section to change.
     let first = Proposal::STEPS.first().filter(|_| copy_of.is_none() && amends.is_none());
-    Ok(created(context, &record, first))
+    Ok(redirect_after_create(context, &record, first))
 }
 
 async fn step_page<'a>(
@@ -137,8 +138,8 @@ async fn step_page<'a>(
 ) -> Result<Option<StepPage<'a, Proposal>>, Problem> {
     let Some(mut page) = StepPage::open(context, record, proposal).await? else { return Ok(None) };
     if page.step.name == incidents::PAGE {
-        page.editor.incidents = incidents::recorded(context).await?;
-        page.editor.attacks = incidents::listed(context).await;
+        page.editor.incidents = incidents::citable_incidents(context).await?;
+        page.editor.attacks = incidents::listed_attacks(context).await;
     }
     if page.step.name == links::PAGE {
         Box::pin(links::look_up(&mut page.editor, &proposal.subject.links)).await?;

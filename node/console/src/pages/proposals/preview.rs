@@ -67,7 +67,7 @@ pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Proble
     let (record, proposal) = own_proposal(context).await?;
     let others = roster::others(context).await?;
     let named = others.iter().copied().filter(|party| proposal.marking.releasable_to.contains(party));
-    let reached = reached(context, &record, named.collect()).await?;
+    let reached = release_previews(context, &record, named.collect()).await?;
     let here = |reader: &str| format!("{}?as={reader}", context.path);
     let public = Cell::link(words.public, here(PUBLIC));
     let mut rows = vec![vec![public, words.public_sees.into(), words.public_when.into()]];
@@ -132,7 +132,7 @@ fn with_sources(context: &RequestContext, proposal: &Proposal) -> Case {
 }
 
 /// What partners would see according to the policies. The node only gives this for partners in the marking.
-async fn reached(
+async fn release_previews(
     context: &RequestContext,
     record: &Record,
     parties: Vec<MemberId>,

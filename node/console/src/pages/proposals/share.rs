@@ -142,10 +142,10 @@ pub(in crate::pages) async fn ask(context: &RequestContext, to: String) -> Resul
     let parties = chosen_parties(context, Words::of(context.language).choose)?;
     let mut request = ShareRequest::one(context.parsed_id("id")?, Some(form_etag(context)?), parties);
     request.until = last_day::typed_end(context).map_err(|why| Problem::field(last_day::FIELD, why))?;
-    request.records.extend(shared_evidence::chosen(context)?);
+    request.records.extend(shared_evidence::ticked_references(context)?);
     let approval = request.send(context.node()).await?;
     // There is no signed command for sharing.
-    signatures::deferred(context, to, approval, |_| false).await
+    signatures::pending_result(context, to, approval, |_| false).await
 }
 
 /// The parties that were chosen in the form. If there is none, or one is invalid, the error is `choose`.

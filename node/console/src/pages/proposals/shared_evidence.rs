@@ -86,7 +86,7 @@ pub(super) async fn choices(
 }
 
 /// The ticked references, each in the version that the form showed.
-pub(super) fn chosen(context: &RequestContext) -> Result<Vec<(RecordId, Option<VersionId>)>, Problem> {
+pub(super) fn ticked_references(context: &RequestContext) -> Result<Vec<(RecordId, Option<VersionId>)>, Problem> {
     let read = |value: &str| {
         let (id, version) = value.split_once('.')?;
         Some((id.parse().ok()?, Some(version.parse().ok()?)))

@@ -111,7 +111,7 @@ pub(in crate::pages) async fn section(
             (in_public(proposal, &common), Some(case), readers(words, status).to_owned())
         }
         None => {
-            let case = released(language, record);
+            let case = released_case(language, record);
             let text = if case.is_some() { words.received } else { words.existence };
             (Vec::new(), case, fill(text, &[&language.the(record.originator.as_str())]))
         }
@@ -162,7 +162,7 @@ fn readers(words: &Words, status: &ProposalStatus) -> &'static str {
 }
 
 /// The released parts of a partner's proposal. `None` if only its existence was released.
-pub(super) fn released(language: Language, record: &Record) -> Option<Case> {
+pub(super) fn released_case(language: Language, record: &Record) -> Option<Case> {
     let ReadBody::Proposal(body) = record.read_body()? else { return None };
     let case = Case::released(language, *body);
     match record.sources_body() {

@@ -153,6 +153,8 @@ pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
         Some(entry) => Motion::Amend { entry, proposal: record.id },
     };
     let (to, text) = (format!("/proposals/{}", record.id), proposal.public_part());
-    signatures::deferred(context, to, approval.clone(), |command| approval.tables_proposal(command, &motion, &text))
-        .await
+    signatures::pending_result(context, to, approval.clone(), |command| {
+        approval.tables_proposal(command, &motion, &text)
+    })
+    .await
 }

@@ -107,7 +107,7 @@ pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
     let recall = find(context, context.parsed_id("id")?).await?.ok_or(Problem::Missing)?.id;
     let approval = ReceivedRecall::cannot_comply(context.node(), recall, reason).await?;
     // There is no signed command for this.
-    Box::pin(signatures::deferred(context, format!("/recalls/{recall}"), approval, |_| false)).await
+    Box::pin(signatures::pending_result(context, format!("/recalls/{recall}"), approval, |_| false)).await
 }
 
 #[cfg(test)]

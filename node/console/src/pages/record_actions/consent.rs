@@ -3,7 +3,7 @@
 use comity_client::answer::{NewReleaseRequest, OnwardRelease};
 use comity_core::records::document::IntendedUse;
 
-use super::release::{self, received};
+use super::release::{self, received_record};
 use crate::approvals::signatures;
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
@@ -35,7 +35,7 @@ pub(super) fn title(language: Language) -> &'static str {
 pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words, common) =
         (context.language, Words::of(context.language), release::Words::of(context.language));
-    let record = received(context).await?;
+    let record = received_record(context).await?;
     let items = vec![
         context.field("purpose", words.court).hint(words.court_hint).rows(2).into(),
         last_day::field(context, None).hint(words.until_hint).into(),
@@ -61,5 +61,5 @@ pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
         until: until.map_err(|why| Problem::field(last_day::FIELD, why))?,
     };
     let approval = OnwardRelease::request(context.node(), new).await?;
-    Box::pin(signatures::deferred(context, format!("/releases/{}", approval.resource), approval, |_| false)).await
+    Box::pin(signatures::pending_result(context, format!("/releases/{}", approval.resource), approval, |_| false)).await
 }

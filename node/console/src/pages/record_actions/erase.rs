@@ -113,7 +113,7 @@ pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
     }
     let approval = ErasurePreview::request(context.node(), record.id, reason.to_owned(), &silent).await?;
     // The record's own page will be gone.
-    Box::pin(signatures::deferred(context, format!("/approvals/{}", approval.id), approval, |_| false)).await
+    Box::pin(signatures::pending_result(context, format!("/approvals/{}", approval.id), approval, |_| false)).await
 }
 
 pub(in crate::pages) fn remaining(language: Language, remainder: &Coded<ErasureResidue>) -> Cell {

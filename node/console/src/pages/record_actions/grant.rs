@@ -29,22 +29,22 @@ pub(super) fn is_offered(context: &RequestContext, record: &Record) -> bool {
         && matches!(record.kind, RecordKind::Proposal | RecordKind::Evidence | RecordKind::Incident)
 }
 
-async fn own(context: &RequestContext) -> Result<Record, Problem> {
+async fn own_record(context: &RequestContext) -> Result<Record, Problem> {
     Some(for_operator(context).await?).filter(|record| is_offered(context, record)).ok_or(Problem::Missing)
 }
 
 pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
     let words = Words::of(context.language);
-    let record = own(context).await?;
+    let record = own_record(context).await?;
     let page =
         terms_page(context, &record, words.lead.to_owned(), words.purpose_hint, words.sentence.to_owned()).await?;
     page.below(context, words.title, &record).await
 }
 
 pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
-    let record = own(context).await?;
+    let record = own_record(context).await?;
     let NewReleaseRequest { to, purpose, intended_use, until, .. } = typed_terms(context, record.id)?;
     let terms = ReleaseTerms { to: Some(to), purpose: Some(purpose), intended_use, until };
     let approval = OnwardRelease::grant(context.node(), record.id, terms).await?;
-    Box::pin(signatures::deferred(context, page_of(&record), approval, |_| false)).await
+    Box::pin(signatures::pending_result(context, page_of(&record), approval, |_| false)).await
 }

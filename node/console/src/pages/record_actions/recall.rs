@@ -23,7 +23,7 @@ texts! { struct Words {
     status: "See the status of the recall", "Voir le suivi du rappel";
 } }
 
-async fn own(context: &RequestContext) -> Result<Record, Problem> {
+async fn own_record(context: &RequestContext) -> Result<Record, Problem> {
     Some(with_grants(context).await?)
         .filter(|record| record.originator == context.person.member)
         .ok_or(Problem::Missing)
@@ -31,7 +31,7 @@ async fn own(context: &RequestContext) -> Result<Record, Problem> {
 
 pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (context.language, Words::of(context.language));
-    let record = own(context).await?;
+    let record = own_record(context).await?;
     let page = if record.state == RecordState::Recalled {
         let links = vec![Cell::link(words.status, format!("/recalls/{}", record.id))];
         RecordPage { lead: words.recalled.to_owned(), links, ..RecordPage::default() }
@@ -53,11 +53,11 @@ pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Proble
 }
 
 pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
-    let (record, reason) = (own(context).await?, context.typed("reason"));
+    let (record, reason) = (own_record(context).await?, context.typed("reason"));
     if reason.is_empty() {
         return Err(Problem::field("reason", Words::of(context.language).no_reason));
     }
     let approval = Recall::start(context.node(), record.id, reason.to_owned()).await?;
     // There is no signed command for a recall.
-    Box::pin(signatures::deferred(context, page_of(&record), approval, |_| false)).await
+    Box::pin(signatures::pending_result(context, page_of(&record), approval, |_| false)).await
 }

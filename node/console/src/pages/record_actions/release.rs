@@ -31,7 +31,7 @@ texts! { pub(super) struct Words {
     sentence: "the request is sent {} once a second person in your ministry has approved it.", "la demande est transmise {} après l’approbation d’une seconde personne de votre ministère.";
 } }
 
-pub(super) async fn received(context: &RequestContext) -> Result<Record, Problem> {
+pub(super) async fn received_record(context: &RequestContext) -> Result<Record, Problem> {
     Some(for_operator(context).await?)
         .filter(|record| record.originator != context.person.member)
         .ok_or(Problem::Missing)
@@ -40,7 +40,7 @@ pub(super) async fn received(context: &RequestContext) -> Result<Record, Problem
 pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
     let language = context.language;
     let words = Words::of(language);
-    let record = received(context).await?;
+    let record = received_record(context).await?;
     let originator = record.originator.as_str();
     let to_originator = language.to_state(originator);
     let decider = if language == Language::French { to_originator.clone() } else { language.the(originator) };
@@ -82,10 +82,10 @@ pub(super) async fn terms_page(
 }
 
 pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
-    let new = typed_terms(context, received(context).await?.id)?;
+    let new = typed_terms(context, received_record(context).await?.id)?;
     let approval = OnwardRelease::request(context.node(), new).await?;
     // There is no signed command for sharing.
-    Box::pin(signatures::deferred(context, format!("/releases/{}", approval.resource), approval, |_| false)).await
+    Box::pin(signatures::pending_result(context, format!("/releases/{}", approval.resource), approval, |_| false)).await
 }
 
 /// Reads the form of [`terms_page`].

@@ -66,5 +66,5 @@ pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
         (_, reason) => ReceivedRecall::retain_copy(context.node(), id, reason.to_owned()).await?,
     };
     // There is no signed command for this.
-    Box::pin(signatures::deferred(context, context.path.clone(), approval, |_| false)).await
+    Box::pin(signatures::pending_result(context, context.path.clone(), approval, |_| false)).await
 }

@@ -30,7 +30,7 @@ texts! { struct Words {
     done: "The record has been withdrawn.", "Le document a été retiré.";
 } }
 
-async fn own(context: &RequestContext) -> Result<Record, Problem> {
+async fn own_record(context: &RequestContext) -> Result<Record, Problem> {
     let record = with_grants(context).await?;
     let is_decision = matches!(record.kind, RecordKind::Grant | RecordKind::Recall);
     if record.originator == context.person.member && !is_decision { Ok(record) } else { Err(Problem::Missing) }
@@ -38,7 +38,7 @@ async fn own(context: &RequestContext) -> Result<Record, Problem> {
 
 pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (context.language, Words::of(context.language));
-    let record = own(context).await?;
+    let record = own_record(context).await?;
     let recall = Cell::link(words.recall, format!("/records/{}/recall", record.id));
     let not_possible =
         |why: &str, link| RecordPage { lead: why.to_owned(), links: vec![link], ..RecordPage::default() };
@@ -69,7 +69,7 @@ pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Proble
 }
 
 pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
-    let record = own(context).await?;
+    let record = own_record(context).await?;
     let (id, to) = (record.id, page_of(&record));
     let etag = context.typed("etag").parse().map_err(|_| Problem::Missing)?;
     match Record::withdraw(context.node(), id, etag).await? {
@@ -77,7 +77,7 @@ pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
         // It was tabled after the form was opened.
         RecordChange::Pending(approval) => {
             let is_asked = |command: &_| approval.withdraws(context.node(), command, id);
-            Box::pin(signatures::deferred(context, to, (*approval).clone(), is_asked)).await
+            Box::pin(signatures::pending_result(context, to, (*approval).clone(), is_asked)).await
         }
     }
 }

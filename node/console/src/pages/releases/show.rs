@@ -162,7 +162,7 @@ pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
         _ => return Err(Problem::field("grant", words.choose)),
     };
     // There is no signed command for sharing.
-    Box::pin(signatures::deferred(context, format!("/releases/{request}"), approval, |_| false)).await
+    Box::pin(signatures::pending_result(context, format!("/releases/{request}"), approval, |_| false)).await
 }
 
 #[cfg(test)]

@@ -66,7 +66,7 @@ pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
     let to = format!("/requests/{}", answer.id);
     match answer.pending {
         // There is no signed command for this.
-        Some(pending) => signatures::deferred(context, to, pending.approval, |_| false).await,
+        Some(pending) => signatures::pending_result(context, to, pending.approval, |_| false).await,
         None => Ok(Done::new(to, Words::of(context.language).registered)),
     }
 }

@@ -148,11 +148,11 @@ pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
     let to = format!("/requests/{id}");
     if state == DelistingState::NotSent {
         let approval = ShareRequest::one(id, None, vec![proposer]).send(context.node()).await?;
-        return signatures::deferred(context, to, approval, |_| false).await;
+        return signatures::pending_result(context, to, approval, |_| false).await;
     }
     match DelistingRequest::refuse(context.node(), id, context.typed("because").to_owned()).await?.pending {
         // There is no signed command for this.
-        Some(pending) => signatures::deferred(context, to, pending.approval, |_| false).await,
+        Some(pending) => signatures::pending_result(context, to, pending.approval, |_| false).await,
         None => Ok(Done::new(to, words.refused)),
     }
 }

@@ -69,7 +69,7 @@ impl StaffTable {
         }
         let approval = Policy::apply_people(context.node(), changed, Some(self.version())).await;
         let approval = approval.map_err(|error| in_form(context, error.into()))?;
-        signatures::deferred(context, "/staff".to_owned(), approval, |_| false).await
+        signatures::pending_result(context, "/staff".to_owned(), approval, |_| false).await
     }
 }
 

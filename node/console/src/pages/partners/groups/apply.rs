@@ -52,14 +52,17 @@ pub(in crate::pages::partners) async fn show_form(context: &RequestContext) -> R
 
 pub(in crate::pages::partners) async fn send_form(context: &RequestContext) -> Result<Done, Problem> {
     let group = with_partners(context).await?;
-    Ok(Done::go_on(form::address_of(&format!("{}/preview", group::address(&group.name)), &form::chosen(context)?)))
+    Ok(Done::go_on(form::address_of(
+        &format!("{}/preview", group::address(&group.name)),
+        &form::chosen_access(context)?,
+    )))
 }
 
 pub(in crate::pages::partners) async fn show_preview(context: &RequestContext) -> Result<PageContent, Problem> {
     ensure_officer(context)?;
     let (language, words, shared) =
         (context.language, Words::of(context.language), preview::Words::of(context.language));
-    let (group, then) = (with_partners(context).await?, form::chosen(context)?);
+    let (group, then) = (with_partners(context).await?, form::chosen_access(context)?);
     let in_force = Policy::in_force_with_texts(context.node()).await?;
     let request = request(&group, &then);
     let (previews, cautions) = request.preview(context.node()).await?;
@@ -100,12 +103,12 @@ pub(in crate::pages::partners) async fn show_preview(context: &RequestContext) -
 }
 
 pub(in crate::pages::partners) async fn send(context: &RequestContext) -> Result<Done, Problem> {
-    let (group, chosen) = (with_partners(context).await?, form::chosen(context)?);
+    let (group, chosen) = (with_partners(context).await?, form::chosen_access(context)?);
     let in_force = Policy::in_force(context.node()).await?;
     preview::ensure_unchanged(context, &versions(&group, &in_force))?;
     let approval = request(&group, &chosen).send(context.node()).await?;
     // There is no signed command for a policy.
-    signatures::deferred(context, group::address(&group.name), approval, |_| false).await
+    signatures::pending_result(context, group::address(&group.name), approval, |_| false).await
 }
 
 /// The group in the address, if it has an active partner.

@@ -86,7 +86,7 @@ pub(in crate::pages::partners) async fn send(context: &RequestContext) -> Result
     if decision == "extend" {
         let approval = PartyGroups::extend_policy(context.node(), &name, &parties).await?;
         // There is no signed command for a policy.
-        return signatures::deferred(context, group::address(&name), approval, |_| false).await;
+        return signatures::pending_result(context, group::address(&name), approval, |_| false).await;
     }
     PartyGroups::decline_policy(context.node(), &name, &parties).await?;
     let to = language.to_states(parties.iter().map(MemberId::as_str));

@@ -48,7 +48,7 @@ const RECORDED: &str = "recorded";
 const RECORDED_MAX: usize = 1_000;
 
 /// The incidents that can be cited. A partner's are not offered: only their originator may publish what they say.
-pub(crate) async fn recorded(context: &RequestContext) -> Result<Vec<Record>, Problem> {
+pub(crate) async fn citable_incidents(context: &RequestContext) -> Result<Vec<Record>, Problem> {
     let (mut incidents, _) =
         Record::list(context.node(), &RecordFilter::of_kind(RecordKind::Incident), RECORDED_MAX).await?;
     incidents.retain(|it| it.originator == context.person.member && !it.is_withdrawn_or_recalled());
@@ -56,7 +56,7 @@ pub(crate) async fn recorded(context: &RequestContext) -> Result<Vec<Record>, Pr
 }
 
 /// The attacks that listed entries name. If the node cannot say, the page works without them.
-pub(crate) async fn listed(context: &RequestContext) -> Vec<ListedAttack> {
+pub(crate) async fn listed_attacks(context: &RequestContext) -> Vec<ListedAttack> {
     if context.node().row().voting { ListedAttack::list(context.node()).await.unwrap_or_default() } else { Vec::new() }
 }
 
@@ -68,7 +68,7 @@ pub(super) fn groups(editor: &EditorContext<'_>, proposal: &Proposal) -> Vec<Gro
         let roles = usual.into_iter().chain(chosen.clone().filter(|role| !usual.contains(role)));
         let roles = roles.map(|role| Choice::new(role, capitalised(&language.term("attack_role", role)))).collect();
         let body = mention.and_then(|it| it.attributed_by.as_deref()).unwrap_or_default();
-        let mut inputs = occurrence::cited(language, at, mention);
+        let mut inputs = occurrence::attack_inputs(language, at, mention);
         inputs.push(Input::line(&format!("{at}.attributed_by"), words.attributed_by, body).hint(words.attributed_hint));
         inputs.push(Input::many(&format!("{at}.roles"), words.roles, roles, chosen));
         inputs

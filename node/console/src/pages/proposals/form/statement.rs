@@ -31,7 +31,7 @@ pub(crate) fn unwritten(language: Language) -> String {
 }
 
 /// A statement without comity's own sentence which says that it is incomplete. What a person wrote after the marker stays, with the marker.
-fn written(statement: &str) -> &str {
+fn without_draft_notice(statement: &str) -> &str {
     if with_statement(statement, "").contains(Proposal::TO_BE_COMPLETED) {
         return statement.trim();
     }
@@ -48,7 +48,7 @@ pub(super) fn groups(editor: &EditorContext<'_>, proposal: &Proposal) -> Vec<Gro
     let sought = proposal.measures.iter().map(|measure| measure.kind.as_str());
     let kinds = USUAL.into_iter().chain(sought.clone().filter(|kind| !USUAL.contains(kind)));
     let measures = kinds.map(|kind| Choice::new(kind, language.term("imposes", kind))).collect();
-    let text = written(&proposal.statement_of_case);
+    let text = without_draft_notice(&proposal.statement_of_case);
     let hint = if text.contains(Proposal::TO_BE_COMPLETED) {
         words.noted_hint
     } else if !text.is_empty() && proposal.statement_of_case.contains(Proposal::TO_BE_COMPLETED) {
@@ -74,7 +74,7 @@ pub(super) fn read(reader: &mut FormReader, proposal: &mut Proposal) {
     translations::read(reader, proposal);
     proposal.involvement = reader.typed.all("involvement").filter_map(|code| code.parse().ok()).collect();
     // An unchanged, incomplete text stays marked as incomplete.
-    if reader.typed.get("statement_of_case") != written(&proposal.statement_of_case) {
+    if reader.typed.get("statement_of_case") != without_draft_notice(&proposal.statement_of_case) {
         proposal.statement_of_case = reader.optional("statement_of_case").unwrap_or_else(|| unwritten(reader.language));
     }
     proposal.measures.retain(|measure| reader.typed.all("measures").any(|code| code == measure.kind.as_str()));
@@ -92,7 +92,7 @@ mod tests {
     #[test]
     fn what_a_person_wrote_after_the_marker_is_shown() {
         for language in [Language::English, Language::French] {
-            assert_eq!(written(&format!("Ours. {}", unwritten(language))), "Ours.");
+            assert_eq!(without_draft_notice(&format!("Ours. {}", unwritten(language))), "Ours.");
         }
         let noted = format!(
             "Ours. {} the dates.
@@ -100,6 +100,6 @@ mod tests {
 More of ours.",
             Proposal::TO_BE_COMPLETED
         );
-        assert_eq!(written(&noted), noted);
+        assert_eq!(without_draft_notice(&noted), noted);
     }
 }
