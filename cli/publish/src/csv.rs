@@ -5,7 +5,7 @@ use std::io::{self, Write as _};
 
 use comity_core::Timestamp;
 use comity_core::subjects::subject::{CountryCode, NameKind};
-use comity_core::text::csv::{guarded, row};
+use comity_core::text::csv::{escape_formula, row};
 
 use crate::edition::Edition;
 use crate::ftm::{day, second};
@@ -92,7 +92,7 @@ fn cells(proven: &ProvenList, standing: &ListedEntryState<'_>, now: Timestamp) -
     [
         standing.id.to_string(),
         comity_core::official::ftm::schema_of(subject.kind).to_owned(),
-        guarded(subject.primary_name()),
+        escape_formula(subject.primary_name()),
         joined(names),
         joined(dates.map(|date| date.to_string().trim_end_matches('~').to_owned())),
         joined(countries.iter().map(|country| country.as_str().to_ascii_lowercase())),
@@ -101,7 +101,7 @@ fn cells(proven: &ProvenList, standing: &ListedEntryState<'_>, now: Timestamp) -
         joined(std::iter::once(agreed).chain(measures)),
         phones(contacts("phone").collect()),
         joined(contacts("email")),
-        guarded(proven.name()),
+        escape_formula(proven.name()),
         second(standing.listed),
         second(now),
         second(standing.changed),
@@ -111,7 +111,7 @@ fn cells(proven: &ProvenList, standing: &ListedEntryState<'_>, now: Timestamp) -
 
 /// Joins several values for one cell with semicolons. A value that would be read as several is quoted, as in CSV.
 fn joined(values: impl Iterator<Item = String>) -> String {
-    joined_as(values, guarded)
+    joined_as(values, escape_formula)
 }
 
 fn joined_as(values: impl Iterator<Item = String>, written: fn(&str) -> String) -> String {
@@ -139,7 +139,7 @@ fn joined_as(values: impl Iterator<Item = String>, written: fn(&str) -> String) 
 fn phones(values: Vec<String>) -> String {
     let is_number =
         |text: &String| !text.starts_with('-') && text.chars().all(|c| c.is_ascii_digit() || "+ ()-./".contains(c));
-    let written = if values.iter().all(is_number) { str::to_owned } else { guarded };
+    let written = if values.iter().all(is_number) { str::to_owned } else { escape_formula };
     joined_as(values.into_iter(), written)
 }
 

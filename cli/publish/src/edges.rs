@@ -6,7 +6,7 @@ use comity_core::list::entry_graph::{EndStatus, Relation};
 use comity_core::official::ftm::{self, Entity};
 use comity_core::records::document::DocumentVersion;
 use comity_core::subjects::subject::Link;
-use comity_core::text::csv::{guarded, row};
+use comity_core::text::csv::{escape_formula, row};
 
 use crate::lines::with_spaces;
 use crate::link_history::{Links, Target};
@@ -54,7 +54,7 @@ pub(crate) fn of<'a>(proven: &ProvenList, links: &Links<'_>, standing: &'a Liste
         let stub = stub.map(|(name, record)| ftm::stub(id.clone(), kind, &name, record));
         let (edition, relation) = (proven.edition().number(), link.relation.as_str());
         let entity = ftm::edge(edition, format!("{own}-link-{number}"), (&own, subject.kind), relation, (&id, kind));
-        Some(Edge { entity: ftm::dated(entity, link.period()), stub, link, target, target_id: id })
+        Some(Edge { entity: ftm::with_period(entity, link.period()), stub, link, target, target_id: id })
     };
     (1..).zip(&subject.links).filter_map(edge).collect()
 }
@@ -90,7 +90,10 @@ pub(crate) fn write_csv(proven: &ProvenList, out: &mut dyn Write) -> io::Result<
             writeln!(
                 out,
                 "{}",
-                with_spaces(&row(cells.map(guarded).iter().take(width).map(String::as_str), ','), proven.edition())
+                with_spaces(
+                    &row(cells.map(escape_formula).iter().take(width).map(String::as_str), ','),
+                    proven.edition()
+                )
             )?;
         }
     }

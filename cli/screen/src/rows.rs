@@ -53,7 +53,7 @@ impl CsvRows {
             let review = hit.map_or_else(|| review_of_unchecked(answer), review_cells);
             let cells = [&answer.id, &answer.name].into_iter().chain(&cells).chain(&more);
             let cells = cells.chain(review.iter().take(self.review_columns));
-            let cells: Vec<String> = cells.map(|cell| csv::guarded(&one_line(cell))).collect();
+            let cells: Vec<String> = cells.map(|cell| csv::escape_formula(&one_line(cell))).collect();
             csv::row(cells.iter().map(String::as_str), ',') + "\r\n"
         })
     }

@@ -45,7 +45,7 @@ impl Node {
         let candidates = Candidates::new(entry.is_none().then(|| name.clone()));
         let mut searched = Vec::new();
         let mut found = Vec::new();
-        for place in inventory::searched() {
+        for place in inventory::searched_places() {
             match place {
                 Place::OwnRecord => {
                     let petitioners = self.delistings.petitioners().await?;

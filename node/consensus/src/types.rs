@@ -5,7 +5,7 @@ use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use comity_core::list::{
-    AcceptedCommand, CheckedCommand, ListState, Refusal, Submission, check_accepted, check_submission,
+    AcceptedCommand, CheckedCommand, ListState, Refusal, Submission, check_for_replay, check_submission,
 };
 use comity_core::members::roster::Keyring;
 use comity_core::signatures::merkle;
@@ -144,7 +144,7 @@ impl Command {
         let check = || {
             let checked = match self.0.source {
                 Source::Arriving => check_submission(keys.federation, &self.0.submission),
-                Source::Settled => check_accepted(keys.federation, &self.0.submission.envelope),
+                Source::Settled => check_for_replay(keys.federation, &self.0.submission.envelope),
             };
             checked.and_then(|checked| checked.verify_with(&keys.keyring))
         };

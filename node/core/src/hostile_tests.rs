@@ -8,7 +8,7 @@ use proptest::prelude::*;
 use proptest::sample::Index;
 
 use crate::list::export::ListExport;
-use crate::list::{Choice, ListState, PublicText, Submission, check_accepted};
+use crate::list::{Choice, ListState, PublicText, Submission, check_for_replay};
 use crate::members::genesis::Genesis;
 use crate::records::proposal::{Proposal, PublicPart};
 use crate::records::record::{RecordId, RecordKind, VersionId};
@@ -58,7 +58,7 @@ fn read_all(bytes: &[u8]) {
     if let Ok(envelope) = Envelope::from_bytes(bytes) {
         assert_eq!(envelope.to_bytes(), bytes, "an envelope has one text");
     }
-    let _ = check_accepted(genesis.federation(), bytes);
+    let _ = check_for_replay(genesis.federation(), bytes);
     let _ = Genesis::from_bytes(bytes);
     let _ = Proposal::from_json(bytes);
     let _ = PublicPart::from_json(bytes);

@@ -40,7 +40,7 @@ pub use case::{
     Case, CaseId, Delisting, InvalidCaseId, LaterAnnulment, entry_of_ballot, entry_of_proposal, is_ballot_of_annulled,
     is_proposal_of_annulled,
 };
-pub use checked::{CheckedCommand, check_accepted, check_own, check_submission};
+pub use checked::{CheckedCommand, check_for_replay, check_own, check_submission};
 pub use command::{
     Acknowledge, AttachMeasure, AttestTime, BallotId, COMMAND_NAMES, ChangeContact, Choice, Command, CommandId,
     EndMeasure, EnrollPerson, ExtendHold, Ground, Hold, InvalidChoice, InvalidCommandId, InvalidGround,

@@ -7,7 +7,7 @@ use comity_core::list::export::ListDigest;
 use comity_core::list::{AttachedMeasure, Publication};
 use comity_core::members::genesis::Genesis;
 use comity_core::records::document::IntendedUse;
-use comity_core::text::csv::{guarded, row};
+use comity_core::text::csv::{escape_formula, row};
 
 use crate::contents::{Cover, EntryFacts};
 use crate::decisions;
@@ -85,7 +85,7 @@ pub(crate) fn csv(exhibits: &[Exhibit]) -> String {
         [
             it.number.to_string(),
             it.record.kind().to_string(),
-            guarded(&it.text.title()),
+            escape_formula(&it.text.title()),
             it.marking.to_string(),
             it.marking.handling.as_str().to_owned(),
             it.record.to_string(),

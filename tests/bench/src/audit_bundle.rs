@@ -137,7 +137,7 @@ fn write(path: &Path, leaves: u64, federation: &Federation) -> Result<(), Proble
         note: signed.ok_or("a federation without members")?,
     };
     let (mut file, mut failed) = (BufWriter::new(fs::File::create(path)?), None);
-    let written = bundle::whole(&header, &log, 0..leaves, leaf, |piece| {
+    let written = bundle::write_bundle(&header, &log, 0..leaves, leaf, |piece| {
         failed = failed.take().or(file.write_all(piece).err());
     });
     if let Some(error) = failed {

@@ -196,7 +196,8 @@ impl Renewal {
         }
         let entry = hit.map(|hit| format!("{}:{}", hit.entry.list, hit.entry.record)).unwrap_or_default();
         let is_its = |result: &EarlierResult| {
-            result.entry == entry && [&answer.name, &csv::guarded(&one_line(&answer.name))].contains(&&result.customer)
+            result.entry == entry
+                && [&answer.name, &csv::escape_formula(&one_line(&answer.name))].contains(&&result.customer)
         };
         let result_of = |code: &Alert| self.waiting.get(code)?.result.as_ref();
         let codes: Vec<Alert> = codes_then.iter().filter(|code| result_of(code).is_some_and(is_its)).copied().collect();

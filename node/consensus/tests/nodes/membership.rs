@@ -45,7 +45,7 @@ async fn replayed(
     let all = node.consensus.status().commands;
     while list.commands().size() < all {
         for envelope in node.consensus.envelopes(list.commands().size(), 100).await.unwrap() {
-            let checked = comity_core::list::check_accepted(federation, &envelope).unwrap();
+            let checked = comity_core::list::check_for_replay(federation, &envelope).unwrap();
             assert!(!list.apply_checked(&checked).unwrap().repeated);
         }
     }

@@ -1,6 +1,6 @@
 //! Writes a table as a CSV file. Cells that look like formulas stay text, and letters of all scripts are kept.
 
-use comity_core::text::csv::{guarded, row};
+use comity_core::text::csv::{escape_formula, row};
 
 use crate::language::Language;
 use crate::language::texts::fill;
@@ -47,7 +47,7 @@ impl Table {
                 let text = if cell.saved.is_empty() { &cell.text } else { &cell.saved };
                 [Some(text.clone()), has_notes.then(|| note(cell))]
             });
-            cells.flatten().map(|text| guarded(mark_invisible(&text).trim())).collect::<Vec<String>>()
+            cells.flatten().map(|text| escape_formula(mark_invisible(&text).trim())).collect::<Vec<String>>()
         });
         let mut file = MARK.to_owned();
         for cells in std::iter::once(heading.flatten().collect::<Vec<String>>()).chain(rows) {

@@ -80,7 +80,7 @@ impl AccessedResource {
 
     /// Another object with an id. An id that is longer than [`FIELD_MAX_BYTES`] is cut, and its digest added.
     pub fn resource(id: impl Into<String>) -> Self {
-        Self { resource: bounded(id.into()), version: None, view: None, because: Vec::new() }
+        Self { resource: truncate_for_leaf(id.into()), version: None, view: None, because: Vec::new() }
     }
 
     /// Whether it was [not released](NOT_RELEASED) because this member's people took it back, or because its time ran
@@ -93,7 +93,7 @@ impl AccessedResource {
     /// Adds what was searched for in it.
     #[must_use]
     pub fn by(mut self, view: impl Into<String>) -> Self {
-        self.view = Some(bounded(view.into()));
+        self.view = Some(truncate_for_leaf(view.into()));
         self
     }
 }
@@ -104,7 +104,7 @@ pub const FIELD_MAX_BYTES: usize = 256;
 const FIELD_KEPT_BYTES: usize = 160;
 
 /// Shortens a caller's text, so that leaves stay small.
-fn bounded(text: String) -> String {
+fn truncate_for_leaf(text: String) -> String {
     if text.len() <= FIELD_MAX_BYTES {
         return text;
     }

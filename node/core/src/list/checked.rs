@@ -20,7 +20,7 @@ const MAX_COMMITMENTS: usize = 16;
 /// The longest reason of a vote, a hold or an objection.
 const REASON_MAX_CHARS: usize = Proposal::PROSE_MAX_CHARS / 10;
 
-/// A command whose form is valid for this federation. Only [`check_submission`] and [`check_accepted`] make one.
+/// A command whose form is valid for this federation. Only [`check_submission`] and [`check_for_replay`] make one.
 #[derive(Debug, Clone)]
 pub struct CheckedCommand {
     command: Command,
@@ -119,7 +119,7 @@ fn signature_problem(member: MemberId, error: &InvalidEnvelope) -> Refusal {
 /// # Errors
 /// Why every node refuses the command.
 pub fn check_submission(federation: Hex32, submission: &Submission) -> Result<CheckedCommand, Refusal> {
-    let checked = check_accepted(federation, &submission.envelope)?;
+    let checked = check_for_replay(federation, &submission.envelope)?;
     check_public_text(&checked.command, submission.public_text.as_ref())?;
     Ok(checked)
 }
@@ -128,7 +128,7 @@ pub fn check_submission(federation: Hex32, submission: &Submission) -> Result<Ch
 ///
 /// # Errors
 /// Why it cannot have been accepted.
-pub fn check_accepted(federation: Hex32, bytes: &[u8]) -> Result<CheckedCommand, Refusal> {
+pub fn check_for_replay(federation: Hex32, bytes: &[u8]) -> Result<CheckedCommand, Refusal> {
     let envelope = Envelope::from_bytes(bytes).map_err(|e| Refusal::Envelope(e.to_string()))?;
     let command = Command::from_payload(&envelope.payload_type, &envelope.payload)
         .ok_or_else(|| Refusal::UnknownType(envelope.payload_type.chars().take(80).collect()))?
@@ -147,7 +147,7 @@ pub fn check_accepted(federation: Hex32, bytes: &[u8]) -> Result<CheckedCommand,
 /// # Errors
 /// The bytes are not what the node kept: the disk is damaged, or somebody edited the file.
 pub fn check_own(federation: Hex32, bytes: &[u8]) -> Result<CheckedCommand, Refusal> {
-    check_accepted(federation, bytes).map(|checked| CheckedCommand { verified: VerifiedSignatures::All, ..checked })
+    check_for_replay(federation, bytes).map(|checked| CheckedCommand { verified: VerifiedSignatures::All, ..checked })
 }
 
 fn check_fields(command: &Command) -> Result<(), Refusal> {

@@ -43,7 +43,7 @@ impl Contact {
                 format!("{at}.email"),Cause::Email.explained(format!(
                     "`{}`: expected one e-mail address of letters, digits and `.`, `_`, `+`, `-`, at most {} bytes, such as \
                      sanctions@ministry.example",
-                    shown(email),
+                    safe_excerpt(email),
                     Self::EMAIL_MAX_BYTES
                 )));
         }
@@ -54,7 +54,7 @@ impl Contact {
                 format!("{at}.web"),Cause::WebAddress.explained(format!(
                     "`{}`: expected the address of a page that begins with https:// and a host's name, without spaces, quotes or angle \
                      brackets, at most {} bytes, such as https://ministry.example/sanctions",
-                    shown(web),
+                    safe_excerpt(web),
                     Self::WEB_MAX_BYTES
                 )));
         }
@@ -72,7 +72,7 @@ impl std::fmt::Display for Contact {
 }
 
 /// The beginning of a text, without characters that control a terminal or a page.
-fn shown(text: &str) -> String {
+fn safe_excerpt(text: &str) -> String {
     text.chars().take(80).map(|c| if c.is_control() || is_invisible(c) { '\u{FFFD}' } else { c }).collect()
 }
 

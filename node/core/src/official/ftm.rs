@@ -17,7 +17,7 @@ pub use self::entity::{Entity, kind_of, schema_of};
 pub use self::events::{events, incidents};
 pub use self::identifier::is_identifier;
 pub use self::read::{EntityDescription, NotASubject, Sanction, read};
-pub use self::write::{ForgedDocuments, dated, decision, measure, subject, subject_without_links};
+pub use self::write::{ForgedDocuments, decision, measure, subject, subject_without_links, with_period};
 
 #[cfg(test)]
 mod tests;

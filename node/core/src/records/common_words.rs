@@ -39,7 +39,7 @@ fn collect(value: &Value, texts: &mut Vec<String>) {
 }
 
 fn at_spaces(text: &str) -> Vec<Word> {
-    compared(between_spaces(text))
+    normalise_words(between_spaces(text))
 }
 
 /// Words end at punctuation, too. In scripts without spaces, each character counts as a word.
@@ -56,11 +56,11 @@ fn at_punctuation(text: &str) -> Vec<Word> {
             _ => words.push((c.to_string(), at..end)),
         }
     }
-    compared(words)
+    normalise_words(words)
 }
 
 /// The words without punctuation, capitals and accents. Words that become empty are ignored.
-fn compared(words: Vec<Word>) -> Vec<Word> {
+fn normalise_words(words: Vec<Word>) -> Vec<Word> {
     let plain = |word: &str| {
         let letters = word.chars().filter(|c| c.is_alphanumeric() && !is_accent(*c)).flat_map(char::to_lowercase);
         letters.map(any_ascii::any_ascii_char).collect::<String>()

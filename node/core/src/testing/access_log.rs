@@ -140,7 +140,7 @@ impl AccessLogOf {
     pub fn bundle(&self, header: &Header, numbers: impl IntoIterator<Item = u64>) -> Vec<u8> {
         let mut bytes = Vec::new();
         let leaf = |n: u64| usize::try_from(n).ok().and_then(|n| self.leaves.get(n)).expect("a leaf").clone();
-        bundle::whole(header, &self.log, numbers, leaf, |piece| bytes.extend_from_slice(piece)).expect("a log");
+        bundle::write_bundle(header, &self.log, numbers, leaf, |piece| bytes.extend_from_slice(piece)).expect("a log");
         bytes
     }
 }

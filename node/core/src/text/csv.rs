@@ -16,7 +16,7 @@ pub fn row<'a>(cells: impl IntoIterator<Item = &'a str>, separator: char) -> Str
 
 /// Protects a cell that a spreadsheet would read as a formula, by an apostrophe before it. If the text itself begins with apostrophes
 /// followed by such a character, another apostrophe is added, too. So removing one apostrophe always gives the original text.
-pub fn guarded(text: &str) -> String {
+pub fn escape_formula(text: &str) -> String {
     let is_formula = text.trim_start_matches('\'').starts_with(['=', '+', '-', '@', '\t']);
     if is_formula { format!("'{text}") } else { text.to_owned() }
 }
@@ -29,7 +29,7 @@ mod tests {
     fn each_text_stays_in_its_own_cell() {
         assert_eq!(row(["a \"b\"", "c,d\ne", ""], ','), "\"a \"\"b\"\"\",\"c,d\ne\",\"\"");
         for (text, cell) in [("=1+1", "'=1+1"), ("'=1", "''=1"), ("'tis", "'tis"), ("a=1", "a=1"), ("@x", "'@x")] {
-            assert_eq!(guarded(text), cell);
+            assert_eq!(escape_formula(text), cell);
         }
     }
 }

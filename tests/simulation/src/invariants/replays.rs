@@ -1,6 +1,6 @@
 //! A node's state equals a replay of its leaves. So each command is accepted once, and refused commands change nothing.
 
-use comity_core::list::{ListState, SEGMENT_COMMANDS, check_accepted};
+use comity_core::list::{ListState, SEGMENT_COMMANDS, check_for_replay};
 use comity_core::testing::{Federation, Snapshot};
 use comity_core::values::canonical::Hex32;
 
@@ -39,7 +39,7 @@ impl Invariant for Replays {
 
     fn leaf(&mut self, leaf: &Leaf, _: &Model) -> Result<(), String> {
         let at = |problem: String| format!("leaf {}: {problem}", leaf.number);
-        let checked = check_accepted(self.state.genesis().federation(), &leaf.envelope)
+        let checked = check_for_replay(self.state.genesis().federation(), &leaf.envelope)
             .map_err(|refusal| at(refusal.to_string()))?;
         let accepted = self.state.apply_checked(&checked).map_err(|refusal| at(refusal.to_string()))?;
         if accepted.repeated {

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use comity_client::answer::Member;
 use comity_client::signing;
-use comity_core::list::{Command, check_accepted};
+use comity_core::list::{Command, check_for_replay};
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use comity_system::file::read_bounded;
@@ -23,7 +23,7 @@ pub(super) async fn run(session: &mut Session<'_>, file: &Path) -> Result<(), Fa
     let envelope = read_bounded(file, FILE_MAX_BYTES)?;
     let node = session.node().await?;
     let again = format!("ask for the {COMMAND_FILE} that  comity member replace-node  wrote");
-    let checked = check_accepted(node.genesis().federation(), &envelope)
+    let checked = check_for_replay(node.genesis().federation(), &envelope)
         .map_err(|refusal| Failure::error(format!("{}: {refusal}", file.display())).next(&*again))?;
     let command = checked.command();
     let Command::ReplaceNode(replace) = command else {

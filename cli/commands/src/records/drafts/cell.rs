@@ -19,7 +19,7 @@ pub(super) fn fits(text: &str) -> bool {
 
 /// Puts an apostrophe before a text that a spreadsheet would read from CSV as a formula, a number or a date.
 pub(super) fn escape_formula(text: &str) -> String {
-    if needs_guard(text) { format!("'{text}") } else { csv::guarded(text) }
+    if needs_guard(text) { format!("'{text}") } else { csv::escape_formula(text) }
 }
 
 pub(super) fn unescape_formula(cell: &str) -> &str {

@@ -24,4 +24,4 @@ pub use self::format::{
 };
 pub use self::header::{Header, OlderHead, Shape};
 pub use self::verify::{BundleContents, BundleVerifier, LeafBytes};
-pub use self::write::{hashes_after_run, hashes_before, leaf_block, run_end, whole};
+pub use self::write::{hashes_after_run, hashes_before, leaf_block, run_end, write_bundle};

@@ -60,32 +60,32 @@ impl ListState {
             Motion::EraseTexts { entry, count } => {
                 self.publish(
                     PublishedEvent::TextsErased { entry: entry.clone(), count: *count },
-                    decided(ballot),
+                    decided_by(ballot),
                     step,
                 );
             }
             Motion::Admit { member } => self.admit(ballot, member, step),
             Motion::Suspend { target } => {
                 self.set_status(*target, MemberStatus::Suspended, step);
-                self.publish(PublishedEvent::Suspended { member: *target }, decided(ballot), step);
+                self.publish(PublishedEvent::Suspended { member: *target }, decided_by(ballot), step);
             }
             Motion::Readmit { target } => {
                 self.set_status(*target, MemberStatus::Active, step);
-                self.publish(PublishedEvent::Readmitted { member: *target }, decided(ballot), step);
+                self.publish(PublishedEvent::Readmitted { member: *target }, decided_by(ballot), step);
             }
             Motion::Expel { target } => {
                 self.set_status(*target, MemberStatus::Expelled, step);
-                self.publish(PublishedEvent::Expelled { member: *target }, decided(ballot), step);
+                self.publish(PublishedEvent::Expelled { member: *target }, decided_by(ballot), step);
             }
             Motion::ReplaceKeys { target, keys } => self.replace_keys(ballot, *target, keys, step),
             Motion::ChangeRule { kind, rule } => {
                 self.roster.rules.set(*kind, *rule);
                 self.roster_changed(step);
-                self.publish(PublishedEvent::RuleChanged { kind: *kind, rule: *rule }, decided(ballot), step);
+                self.publish(PublishedEvent::RuleChanged { kind: *kind, rule: *rule }, decided_by(ballot), step);
             }
             Motion::RaiseVersion { version } => {
                 self.rules_version = *version;
-                self.publish(PublishedEvent::VersionRaised { version: *version }, decided(ballot), step);
+                self.publish(PublishedEvent::VersionRaised { version: *version }, decided_by(ballot), step);
             }
         }
         None
@@ -113,7 +113,7 @@ impl ListState {
             measures: Vec::new(),
         };
         self.entries.insert(id.clone(), entry);
-        self.publish(PublishedEvent::Listed { entry: id.clone() }, decided(ballot), step);
+        self.publish(PublishedEvent::Listed { entry: id.clone() }, decided_by(ballot), step);
         id
     }
 
@@ -124,7 +124,7 @@ impl ListState {
             entry.public_part = ballot.public_part;
             entry.review_due = due;
         }
-        self.publish(PublishedEvent::Amended { entry: entry.clone() }, decided(ballot), step);
+        self.publish(PublishedEvent::Amended { entry: entry.clone() }, decided_by(ballot), step);
     }
 
     fn delist(&mut self, ballot: &Ballot, id: &EntryId, ground: Ground, step: &mut Step<'_>) {
@@ -132,7 +132,7 @@ impl ListState {
             let at = if let EntryStatus::Delisted { at, .. } = entry.status { at } else { self.list_time };
             entry.status = EntryStatus::Delisted { ground, at };
         }
-        self.publish(PublishedEvent::Delisted { entry: id.clone(), ground }, decided(ballot), step);
+        self.publish(PublishedEvent::Delisted { entry: id.clone(), ground }, decided_by(ballot), step);
         if ground.annuls() {
             // The subject should never have been listed, so every text about it is erased.
             let texts = self.texts_of(id);
@@ -192,7 +192,7 @@ impl ListState {
         let histories = self.merged_into(id).into_iter().filter_map(|id| self.entries.get(id));
         let read = histories.flat_map(|entry| self.publications_of(entry));
         read.filter_map(|publication| match (publication.event, publication.by) {
-            (event, Authority::Ballot(decided)) if event.has_text_of_subject() => Some(decided.public_part),
+            (event, Authority::Ballot(decided_by)) if event.has_text_of_subject() => Some(decided.public_part),
             _ => None,
         })
         .collect()
@@ -216,7 +216,7 @@ impl ListState {
             entry.history.push(self.public_log.size());
         }
         self.note_merged(into);
-        self.publish(PublishedEvent::Merged { entry: id.clone(), into: into.clone() }, decided(ballot), step);
+        self.publish(PublishedEvent::Merged { entry: id.clone(), into: into.clone() }, decided_by(ballot), step);
     }
 
     fn admit(&mut self, ballot: &Ballot, row: &RosterMember, step: &mut Step<'_>) {
@@ -227,7 +227,7 @@ impl ListState {
         let standing = MemberState::admitted(row.clone(), self.list_time, incarnation);
         self.roster.members.insert(row.member, standing);
         self.roster_changed(step);
-        self.publish(PublishedEvent::Admitted { member: PublishedMember::from(row) }, decided(ballot), step);
+        self.publish(PublishedEvent::Admitted { member: PublishedMember::from(row) }, decided_by(ballot), step);
     }
 
     fn set_status(&mut self, member: MemberId, status: MemberStatus, step: &mut Step<'_>) {
@@ -257,12 +257,12 @@ impl ListState {
         *standing = MemberState { status, since, ..MemberState::admitted(row.clone(), since, keys.incarnation) };
         Arc::make_mut(&mut self.roster.keyring).add_row(&row);
         self.roster_changed(step);
-        self.publish(PublishedEvent::KeysReplaced { member: PublishedMember::from(&row) }, decided(ballot), step);
+        self.publish(PublishedEvent::KeysReplaced { member: PublishedMember::from(&row) }, decided_by(ballot), step);
     }
 }
 
 /// The part of an adopted ballot that is published.
-fn decided(ballot: &Ballot) -> Authority {
+fn decided_by(ballot: &Ballot) -> Authority {
     let yes = ballot.votes.iter().filter(|(_, vote)| vote.choice == Choice::Yes);
     let consents = yes.map(|(member, vote)| Consent { member: *member, command: vote.public_hash }).collect();
     let (mut silent, mut absent) = (Vec::new(), Vec::new());

@@ -41,7 +41,10 @@ pub fn ties_on(ties: &[Tie], date: DateRange) -> impl Iterator<Item = (&Tie, Lin
             ends.any(|until| latest(from) < earliest(until) && latest(until) < earliest(date.from))
         };
         let is_over = move |period: Period| period.until.is_none() && period.from.is_some_and(has_ended);
-        periods.iter().filter(move |tie| !is_over(tie.period)).filter_map(move |it| Some((it, held(it.period, date)?)))
+        periods
+            .iter()
+            .filter(move |tie| !is_over(tie.period))
+            .filter_map(move |it| Some((it, link_on_date(it.period, date)?)))
     })
 }
 
@@ -54,7 +57,7 @@ pub fn ties_on_or_all(ties: &[Tie], date: Option<DateRange>) -> Vec<(&Tie, Optio
 }
 
 /// `None` if the link had ended, or had not begun. Its first and its last day belong to it.
-fn held(period: Period, date: DateRange) -> Option<LinkOnDate> {
+fn link_on_date(period: Period, date: DateRange) -> Option<LinkOnDate> {
     let (first, last) = (earliest(date.from), latest(date.to.unwrap_or(date.from)));
     if period.from.is_some_and(|from| last < earliest(from)) || period.until.is_some_and(|it| latest(it) < first) {
         return None;

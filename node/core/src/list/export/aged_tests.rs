@@ -168,7 +168,7 @@ fn under_rules_2_an_id_is_found_again_after_the_state_has_forgotten_it() {
     let (federation, voters) = (&history.federation, history.federation.voters());
     let mut export = history.export(Depth::Members, &voters);
     // A new time with the id of the first command.
-    let first = crate::list::check_accepted(federation.genesis.federation(), &history.accepted[0].envelope)
+    let first = crate::list::check_for_replay(federation.genesis.federation(), &history.accepted[0].envelope)
         .unwrap()
         .command()
         .id();

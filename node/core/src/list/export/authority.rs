@@ -7,7 +7,7 @@ use crate::list::export::format::{ExportedPublication, ExportedText};
 use crate::list::export::public_roster::PublicRoster;
 use crate::list::{
     Authority, CheckedCommand, Choice, Command, Consent, Decided, Motion, Publication, PublishedEvent, PublishedMember,
-    PublishedProcedure, Statement, check_accepted, public_part_digest,
+    PublishedProcedure, Statement, check_for_replay, public_part_digest,
 };
 use crate::members::member::MemberId;
 use crate::members::rule::Rule;
@@ -51,7 +51,7 @@ impl Proof<'_> {
 
     /// Parses a command and checks that the member signed it with a key that it has or had.
     fn command(&self, envelope: &str, consent: &Consent) -> Result<CheckedCommand, String> {
-        let checked = check_accepted(self.federation, envelope.as_bytes()).map_err(|e| e.to_string())?;
+        let checked = check_for_replay(self.federation, envelope.as_bytes()).map_err(|e| e.to_string())?;
         let (command, member) = (checked.command(), consent.member);
         if command.needs_rules().0 > self.list.rules_version() {
             return Err(format!("a command `{}` stands where the rules did not know it yet", command.name()));
@@ -201,7 +201,7 @@ impl Proof<'_> {
     }
 
     fn tabling(&self, envelope: &str, decided: &Decided) -> Result<Motion, String> {
-        let checked = check_accepted(self.federation, envelope.as_bytes()).map_err(|e| format!("tabling: {e}"))?;
+        let checked = check_for_replay(self.federation, envelope.as_bytes()).map_err(|e| format!("tabling: {e}"))?;
         let Command::Table(table) = checked.command() else {
             return Err("it was not tabled by the command that it names".into());
         };

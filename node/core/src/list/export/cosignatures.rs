@@ -19,7 +19,7 @@ pub(super) fn read_note(text: &str, origin: &str) -> Result<SignedCheckpoint, Un
 }
 
 /// Checks that enough voters cosigned. Returns them, each with the time in its cosignature, in seconds.
-pub(super) fn agreed(
+pub(super) fn check_quorum(
     note: &SignedCheckpoint,
     voters: &Voters,
     log: &'static str,

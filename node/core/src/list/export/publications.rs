@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use crate::list::export::annulments;
 use crate::list::export::authority::Proof;
-use crate::list::export::cosignatures::{agreed, check_majority, check_root, read_note};
+use crate::list::export::cosignatures::{check_majority, check_quorum, check_root, read_note};
 use crate::list::export::entries::PublicList;
 use crate::list::export::format::{ExportedPublication, ListExport};
 use crate::list::export::known::KnownVoterRule;
@@ -135,7 +135,7 @@ impl Publications {
             annulments::withhold(annulments, &genesis, log.size(), &mut list, &roster)?;
         }
         list.check_erased()?;
-        let times = agreed(&note, &voters, "public")?;
+        let times = check_quorum(&note, &voters, "public")?;
         let cosigners: Vec<MemberId> = times.keys().copied().collect();
         cosigned.insert(0, (SignedPart::Publications, cosigners.clone()));
         let voters: Vec<MemberId> = voters.into_keys().collect();

@@ -2,14 +2,14 @@
 
 use std::sync::Arc;
 
-use crate::list::export::cosignatures::{agreed, check_root, read_note};
+use crate::list::export::cosignatures::{check_quorum, check_root, read_note};
 use crate::list::export::cosigned_state;
 use crate::list::export::format::ExportedState;
 use crate::list::export::publications::Publications;
 use crate::list::export::repeated_ids::{NewTemporaryFile, RepeatedIds};
 use crate::list::export::unproven::{UnprovenExport, UnprovenState};
 use crate::list::export::verified::{CosignedState, StateUse, VerifiedList};
-use crate::list::{CommandLog, ListState, Refusal, SEGMENT_COMMANDS, check_accepted};
+use crate::list::{CommandLog, ListState, Refusal, SEGMENT_COMMANDS, check_for_replay};
 use crate::members::genesis::Genesis;
 use crate::members::member::MemberId;
 use crate::members::roster::Voters;
@@ -88,7 +88,7 @@ impl<'a> Replay<'a> {
 
     fn apply(&mut self, envelope: &str) -> Result<(), UnprovenExport> {
         let (leaf, needs_old_ids) = (self.state.commands().size(), self.state.needs_old_ids());
-        let checked = check_accepted(self.state.genesis().federation(), envelope.as_bytes());
+        let checked = check_for_replay(self.state.genesis().federation(), envelope.as_bytes());
         let accepted = checked.and_then(|checked| self.state.apply_checked(&checked));
         let accepted = accepted.map_err(|refusal| UnprovenExport::Command { leaf, refusal })?;
         if accepted.repeated {
@@ -125,7 +125,7 @@ impl<'a> Replay<'a> {
             None => self.problem.take().map_or_else(|| Ok(Position::of(&self.state)), Err)?,
         };
         check_root("command", position.commands, note)?;
-        let cosigners = agreed(note, &position.voters, "command")?.into_keys().collect();
+        let cosigners = check_quorum(note, &position.voters, "command")?.into_keys().collect();
         if position.public != (list.size, list.root) {
             return Err(UnprovenExport::Replay);
         }

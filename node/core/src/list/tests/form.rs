@@ -1,7 +1,7 @@
 //! Refusals that do not depend on the state: envelope, type, payload, federation, key, text.
 
 use super::{ca, de, four, fr};
-use crate::list::{Choice, Command, PublicText, Refusal, Submission, Vote, check_accepted};
+use crate::list::{Choice, Command, PublicText, Refusal, Submission, Vote, check_for_replay};
 use crate::signatures::dsse::Envelope;
 use crate::testing::{Federation, MemberKeys, ballot_id, command_id, member, proposal_id, public_text};
 use crate::values::canonical::Hex32;
@@ -217,7 +217,7 @@ fn only_a_tabling_command_comes_with_a_text() {
     vote.public_text = Some(public_text(1));
     assert!(matches!(history.refuse(&vote), Refusal::PublicPart(_)));
     // Replay does not need the text, which may have been erased.
-    assert!(check_accepted(history.federation.genesis.federation(), &missing.envelope).is_ok());
+    assert!(check_for_replay(history.federation.genesis.federation(), &missing.envelope).is_ok());
 }
 
 #[test]
@@ -281,7 +281,7 @@ fn a_declared_text_version_is_checked_on_arrival_and_needs_newer_rules() {
         let refusal = history.refuse(&submission);
         assert!(matches!(&refusal, Refusal::PublicPart(problem) if problem.contains("text_version")), "{refusal:?}");
         // A replay has no text. Only the rules version counts there.
-        let replayed = crate::list::check_accepted(command.federation(), &submission.envelope).unwrap();
+        let replayed = crate::list::check_for_replay(command.federation(), &submission.envelope).unwrap();
         let refusal = history.state.apply_checked(&replayed).unwrap_err();
         assert!(matches!(refusal, Refusal::RulesTooOld { needed, .. } if needed == rules), "{refusal:?}");
     }

@@ -1,7 +1,7 @@
 //! The effects of accepted commands: adoption, rejection, replaced votes, numbers, list time, replay.
 
 use super::{au, ca, de, four, fr};
-use crate::list::{Authority, BallotState, Choice, Event, Publication, Rejection, check_accepted};
+use crate::list::{Authority, BallotState, Choice, Event, Publication, Rejection, check_for_replay};
 use crate::signatures::merkle;
 use crate::testing::{Federation, History, Snapshot, member};
 use crate::values::timestamp::Timestamp;
@@ -33,7 +33,7 @@ fn a_ballot_is_adopted_by_the_last_yes_that_it_needs() {
         let vote = &ballot.votes[&consent.member];
         let envelope = &history.accepted[usize::try_from(vote.leaf).unwrap()].envelope;
         assert_eq!(consent.command, merkle::leaf_hash(envelope));
-        let checked = check_accepted(history.federation.genesis.federation(), envelope).unwrap();
+        let checked = check_for_replay(history.federation.genesis.federation(), envelope).unwrap();
         assert_eq!(checked.command().member(), consent.member);
     }
     assert_eq!(history.state.public_log().root(), merkle::root_of([merkle::leaf_hash(leaf)]));

@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use super::stored_state::fill;
 use crate::list::state::StatePosition;
-use crate::list::{ListState, check_accepted};
+use crate::list::{ListState, check_for_replay};
 use crate::members::genesis::Genesis;
 use crate::members::roster::KeptRoster;
 use crate::values::canonical::Hex32;
@@ -134,7 +134,7 @@ fn replayed(kept: &str) -> ListState {
     let mut state = ListState::new(Arc::new(genesis));
     let mut seen = BTreeMap::from([("commands", BTreeMap::new()), ("public", BTreeMap::new())]);
     for envelope in &kept.envelopes {
-        let _ = state.apply_checked(&check_accepted(federation, envelope.as_bytes()).unwrap());
+        let _ = state.apply_checked(&check_for_replay(federation, envelope.as_bytes()).unwrap());
         seen.get_mut("commands").unwrap().insert(state.commands().size(), state.commands().root());
         seen.get_mut("public").unwrap().insert(state.public_log().size(), state.public_log().root());
     }

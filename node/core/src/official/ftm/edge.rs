@@ -3,7 +3,7 @@
 use crate::list::entry_graph::Relation;
 use crate::official::ftm::entity::{Entity, schema_of};
 use crate::official::ftm::link;
-use crate::official::ftm::write::unlisted;
+use crate::official::ftm::write::link_target_entity;
 use crate::subjects::subject::{SourceRecord, SubjectKind};
 
 /// The subjects that a property can refer to.
@@ -99,7 +99,7 @@ pub fn edge(
 
 /// The end of an edge that is not on the list.
 pub fn stub(id: String, kind: Option<SubjectKind>, name: &str, record: Option<&SourceRecord>) -> Entity {
-    unlisted(Entity::new(id, kind.map_or("LegalEntity", schema_of)), name, record)
+    link_target_entity(Entity::new(id, kind.map_or("LegalEntity", schema_of)), name, record)
 }
 
 #[cfg(test)]

@@ -3,7 +3,7 @@
 use crate::official::ftm::entity::Entity;
 use crate::official::ftm::link;
 use crate::official::ftm::write::{
-    ADDRESS_MAX_CHARS, IDENTIFIER_MAX_CHARS, NAME_MAX_CHARS, cut, is_craft, prefix, what_happened,
+    ADDRESS_MAX_CHARS, IDENTIFIER_MAX_CHARS, NAME_MAX_CHARS, is_craft, prefix, truncate, what_happened,
 };
 use crate::records::proposal::{IncidentMention, PublicPart, SubjectEvent};
 use crate::subjects::attack;
@@ -39,11 +39,11 @@ pub fn incidents(edition: u32, subject: &str, part: &PublicPart) -> Vec<Entity> 
 fn event(subject: &str, number: usize, incident: &IncidentMention) -> Entity {
     let mut event = Entity::new(format!("{subject}-incident-{number}"), "Event");
     event.caption = what_happened(incident);
-    let name = cut(&event.caption, NAME_MAX_CHARS).to_owned();
+    let name = truncate(&event.caption, NAME_MAX_CHARS).to_owned();
     event.add("name", name);
     event.add("startDate", prefix(incident.date.from));
     event.add("endDate", prefix(incident.date.to.unwrap_or(incident.date.from)));
-    event.add("location", cut(&incident.place, ADDRESS_MAX_CHARS));
+    event.add("location", truncate(&incident.place, ADDRESS_MAX_CHARS));
     incident.country.iter().for_each(|country| event.add("country", country.as_str().to_ascii_lowercase()));
     incident.agent.iter().for_each(|agent| event.add("keywords", agent));
     incident.finding.iter().for_each(|finding| event.add("description", finding));
@@ -86,7 +86,7 @@ pub fn events(subject: &mut Entity, part: &PublicPart) -> Vec<Entity> {
 
 fn court_case(id: String, first: &SubjectEvent) -> Entity {
     let (mut case, caption) = (Entity::new(id, "CourtCase"), [vec!["Proceedings"], first.source()].concat().join(", "));
-    case.add("name", cut(&caption, NAME_MAX_CHARS));
+    case.add("name", truncate(&caption, NAME_MAX_CHARS));
     first.authority.iter().for_each(|court| case.add("court", court));
     let number = first.reference.iter().filter(|it| it.chars().count() <= IDENTIFIER_MAX_CHARS);
     number.for_each(|number| case.add("caseNumber", number));

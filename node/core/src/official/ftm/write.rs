@@ -37,9 +37,9 @@ pub fn subject_without_links(id: &str, subject: &Subject) -> Vec<Entity> {
 }
 
 /// Describes somebody of whom only a link is known.
-pub(super) fn unlisted(mut entity: Entity, name: &str, record: Option<&SourceRecord>) -> Entity {
+pub(super) fn link_target_entity(mut entity: Entity, name: &str, record: Option<&SourceRecord>) -> Entity {
     name.clone_into(&mut entity.caption);
-    entity.add("name", cut(name, NAME_MAX_CHARS));
+    entity.add("name", truncate(name, NAME_MAX_CHARS));
     entity.referents.extend(record.map(|record| format!("{}:{}", record.list, record.id)));
     entity
 }
@@ -204,7 +204,7 @@ impl Writer {
                 (NameKind::Former, _) => "previousName",
                 (NameKind::Alias | NameKind::Current, _) => "alias",
             };
-            let fitting = cut(&name.full, NAME_MAX_CHARS);
+            let fitting = truncate(&name.full, NAME_MAX_CHARS);
             if fitting.len() < name.full.len() {
                 self.note("whole name", &name.full);
             }
@@ -321,12 +321,15 @@ impl Writer {
 
     fn link(&mut self, link: &Link) {
         let mut tie = self.other(link::UNKNOWN, "link");
-        let other =
-            unlisted(Entity::new(format!("{}-subject", tie.id), "LegalEntity"), &link.name, link.record.as_ref());
+        let other = link_target_entity(
+            Entity::new(format!("{}-subject", tie.id), "LegalEntity"),
+            &link.name,
+            link.record.as_ref(),
+        );
         tie.add("subject", self.main.id.clone());
         tie.add("object", other.id.clone());
         tie.add("role", link.relation.as_str());
-        self.others.extend([dated(tie, link.period()), other]);
+        self.others.extend([with_period(tie, link.period()), other]);
     }
 
     fn craft(&mut self, subject: &Subject) {
@@ -353,7 +356,7 @@ fn person(property: &'static str, kind: SubjectKind) -> Option<&'static str> {
 }
 
 /// An edge with the dates of its link.
-pub fn dated(mut edge: Entity, period: Period) -> Entity {
+pub fn with_period(mut edge: Entity, period: Period) -> Entity {
     period.from.into_iter().for_each(|date| edge.add("startDate", prefix(date)));
     period.until.into_iter().for_each(|date| edge.add("endDate", prefix(date)));
     edge
@@ -364,6 +367,6 @@ pub(super) fn prefix(date: PartialDate) -> String {
     date.to_string().trim_end_matches('~').to_owned()
 }
 
-pub(super) fn cut(text: &str, max_chars: usize) -> &str {
+pub(super) fn truncate(text: &str, max_chars: usize) -> &str {
     text.char_indices().nth(max_chars).and_then(|(end, _)| text.get(..end)).unwrap_or(text)
 }

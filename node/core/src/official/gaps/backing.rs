@@ -66,7 +66,7 @@ pub(super) fn unbacked_details(sources: &EntrySources<'_>) -> Vec<Gap> {
 impl Findings {
     fn add<T: Compared>(&mut self, sources: &EntrySources<'_>, sort: Sort<T>) {
         for detail in sort(&sources.part.subject) {
-            let (described, key) = detail.described();
+            let (described, key) = detail.missing_detail();
             match backing(sources, sort, detail) {
                 Backing::Stands => {}
                 Backing::Withdrawn(by) => self.withdrawn.push(withdrawal(sources, sort, detail, &by)),
@@ -102,7 +102,7 @@ impl Findings {
                         && text.subject.source_records.contains(history.record())
                 });
                 if !was_left_out && !sources.removed.has(&Fact::of_text(Field::BirthPlace, place)) {
-                    let (described, key) = place.described();
+                    let (described, key) = place.missing_detail();
                     self.differences.push((format!("only {} has the {described}", history.record()), key));
                 }
             }
@@ -178,7 +178,7 @@ fn official(records: &[SourceRecord]) -> Vec<SourceRecord> {
 /// INVARIANT: a detail is removed only if every source record of the entry is known in full, and none has it.
 fn withdrawal<T: Compared>(sources: &EntrySources<'_>, sort: Sort<T>, detail: &T, by: &[&History]) -> Gap {
     let key = detail.key();
-    let described = detail.described().0;
+    let described = detail.missing_detail().0;
     let name = sources.part.subject.primary_name();
     let keeping = sources.histories.iter().filter(|it| has(sort, &it.last.designation.subject, &key));
     let mut obstacles: String = keeping.map(|history| format!("; {} still has it", history.record())).collect();
@@ -255,6 +255,6 @@ pub fn without_details(
 }
 
 fn id_of(entry: &EntryId, detail: &impl Compared) -> GapId {
-    let (detail, key) = detail.described();
+    let (detail, key) = detail.missing_detail();
     GapId::of(GapKind::WithdrawnDetail, &[&entry.to_string(), detail.parts().0, &key])
 }

@@ -27,7 +27,7 @@ pub(super) trait Compared {
     }
 
     /// The detail for people, and its text in the id of a gap.
-    fn described(&self) -> (MissingDetail, String);
+    fn missing_detail(&self) -> (MissingDetail, String);
 }
 
 impl Compared for Name {
@@ -41,7 +41,7 @@ impl Compared for Name {
         self.quality == NameQuality::Weak
     }
 
-    fn described(&self) -> (MissingDetail, String) {
+    fn missing_detail(&self) -> (MissingDetail, String) {
         (MissingDetail::Name { text: self.full.clone() }, self.key().join(" "))
     }
 }
@@ -63,7 +63,7 @@ impl Compared for DateRange {
         known.span() == other.span() || (first.0 == last.0 && first <= known.span().0 && known.span().1 <= last)
     }
 
-    fn described(&self) -> (MissingDetail, String) {
+    fn missing_detail(&self) -> (MissingDetail, String) {
         (MissingDetail::BirthDate { text: self.to_string() }, self.to_string())
     }
 }
@@ -80,7 +80,7 @@ impl Compared for String {
         other.iter().all(|word| known.contains(word))
     }
 
-    fn described(&self) -> (MissingDetail, String) {
+    fn missing_detail(&self) -> (MissingDetail, String) {
         (MissingDetail::BirthPlace { text: self.clone() }, self.key().join(" "))
     }
 }
@@ -93,7 +93,7 @@ impl Compared for CountryCode {
         *self
     }
 
-    fn described(&self) -> (MissingDetail, String) {
+    fn missing_detail(&self) -> (MissingDetail, String) {
         (MissingDetail::Nationality { text: self.to_string() }, self.to_string())
     }
 }
@@ -114,7 +114,7 @@ impl Compared for Identifier {
         self.is_forged()
     }
 
-    fn described(&self) -> (MissingDetail, String) {
+    fn missing_detail(&self) -> (MissingDetail, String) {
         let country = self.country.map(|country| format!(" ({country})")).unwrap_or_default();
         let text = format!("{} {}{country}", self.kind.as_str().replace('_', " "), self.value);
         let key = format!("{} {} {}", self.kind, self.normal_form(), self.country.map_or("", CountryCode::as_str));
@@ -144,7 +144,7 @@ impl Compared for Address {
         self.remark.as_deref().unwrap_or_default()
     }
 
-    fn described(&self) -> (MissingDetail, String) {
+    fn missing_detail(&self) -> (MissingDetail, String) {
         let line = parts(self).chain(self.country.map(CountryCode::as_str)).collect::<Vec<_>>().join(", ");
         let text = if line.is_empty() { self.remark.clone().unwrap_or_default() } else { line };
         let key = format!("{} {}", self.key().0.join(" "), self.country.map_or("", CountryCode::as_str));

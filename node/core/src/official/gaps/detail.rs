@@ -46,7 +46,7 @@ pub(super) fn missing_details(
     let mut gaps: Vec<Gap> = details.into_iter().map(gap).collect();
     for quote in reasons {
         let revision = Revision { routine: vec![Edit::Quote(quote.quotation())], of_grounds: Vec::new() };
-        let found = quote.into_found();
+        let found = quote.into_missing_detail();
         if !found.facts.iter().any(|fact| unweighed.iter().any(|new| new.is(fact))) {
             gaps.push(Gap { revision, ..gap(found) });
         }

@@ -7,7 +7,7 @@ use crate::official::designation::Designation;
 use crate::official::gaps::detail::id_of;
 use crate::official::gaps::gap::GapId;
 use crate::official::gaps::normal::words;
-use crate::official::gaps::statement::drafted;
+use crate::official::gaps::statement::draft_statement;
 use crate::official::gaps::union::{UnionDetail, unite};
 use crate::records::marking::Marking;
 use crate::records::proposal::{Proposal, PublicPart};
@@ -22,7 +22,7 @@ pub fn draft(designations: &[Designation], marking: Marking, now: Timestamp) -> 
     unite(&mut subject, designations, &|_| true);
     choose_primary_name(&mut subject, designations)?;
     let title = subject.primary_name().trim().chars().take(Proposal::TITLE_MAX_CHARS).collect();
-    let statement = drafted(designations, PartialDate::of_day(now));
+    let statement = draft_statement(designations, PartialDate::of_day(now));
     Some(Proposal { title, ..Proposal::of_text(PublicPart::new(subject, statement), marking) })
 }
 

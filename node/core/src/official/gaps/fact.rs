@@ -102,7 +102,7 @@ impl Fact {
     }
 
     fn of_detail(field: Field, detail: &impl Compared) -> Self {
-        let (described, key) = detail.described();
+        let (described, key) = detail.missing_detail();
         Self::new(field, described.parts().1.to_owned(), key)
     }
 

@@ -83,7 +83,7 @@ impl ListedMeasure {
             // A list such as the Entity List comes last, because its act imposes none of the others' sanctions.
             let is_lesser = source.imposes.is_empty() && source.freezes_nothing();
             let says_less = (is_lesser, source.first_listed_on().is_none(), source.legal_act().is_none());
-            (selected(source, programmes).is_empty(), says_less)
+            (selected_programmes(source, programmes).is_empty(), says_less)
         })?;
         Some(Self::of_record(source, sources, programmes, given))
     }
@@ -132,7 +132,7 @@ impl ListedMeasure {
             programmes: codes(source),
             listed_from: source.first_listed_on(),
             listed_act: source.legal_act(),
-            selected: selected(source, programmes),
+            selected: selected_programmes(source, programmes),
             reference: if has_name(source.reference(), &names) { "" } else { source.reference() }.to_owned(),
             names,
             legal_act: given.or_listed(given.legal_act.clone(), source.legal_act()),
@@ -286,7 +286,7 @@ fn codes(source: &Designation) -> Vec<String> {
 }
 
 /// The programmes of a record that a person has selected.
-fn selected(source: &Designation, programmes: &BTreeSet<String>) -> Vec<String> {
+fn selected_programmes(source: &Designation, programmes: &BTreeSet<String>) -> Vec<String> {
     let is_wanted = |code: &String| programmes.iter().any(|wanted| wanted.eq_ignore_ascii_case(code));
     codes(source).into_iter().filter(is_wanted).collect()
 }

@@ -29,7 +29,7 @@ impl<'a> Pairing<'a> {
     /// `records` are the member's live ones among the `histories` of the subject.
     pub fn of(measures: &[&'a Measure], records: &[SourceRecord], histories: &'a [History]) -> Self {
         let records: Vec<&History> = histories.iter().filter(|it| records.contains(it.record())).collect();
-        let pairs = measures.iter().filter_map(|measure| Some((*measure, cited(measure, &records, histories)?)));
+        let pairs = measures.iter().filter_map(|measure| Some((*measure, cited_record(measure, &records, histories)?)));
         let pairs = pairs.collect();
         let mut pairing = Self { measures: measures.to_vec(), records, pairs };
         if let [measure] = pairing.unpaired_measures()[..]
@@ -58,7 +58,7 @@ impl<'a> Pairing<'a> {
         given: &GivenParts,
     ) -> Option<ListedMeasure> {
         let own = self.record_of(measure)?.stated()?;
-        ListedMeasure::of_measure(measure, &own, &stated(&self.unpaired_records()), programmes, given)
+        ListedMeasure::of_measure(measure, &own, &present_texts(&self.unpaired_records()), programmes, given)
     }
 
     /// What a table shows beside a measure: its own record, or else one that agrees with it.
@@ -103,7 +103,7 @@ impl<'a> Pairing<'a> {
 
     /// What any of the records says of a measure.
     fn beside(&self, measure: &Measure, record: &History) -> Option<ListedMeasure> {
-        let others = stated(&self.records);
+        let others = present_texts(&self.records);
         ListedMeasure::of_measure(measure, &record.stated()?, &others, &BTreeSet::new(), &GivenParts::default())
     }
 
@@ -119,7 +119,7 @@ impl<'a> Pairing<'a> {
 }
 
 /// The only live record that a measure cites, or else the one that left last.
-fn cited<'a>(measure: &Measure, live: &[&'a History], histories: &'a [History]) -> Option<&'a History> {
+fn cited_record<'a>(measure: &Measure, live: &[&'a History], histories: &'a [History]) -> Option<&'a History> {
     let cited: Vec<&History> = live.iter().copied().filter(|record| cites(measure, record)).collect();
     match cited[..] {
         [only] => Some(only),
@@ -128,6 +128,6 @@ fn cited<'a>(measure: &Measure, live: &[&'a History], histories: &'a [History]) 
     }
 }
 
-fn stated(records: &[&History]) -> Vec<Designation> {
+fn present_texts(records: &[&History]) -> Vec<Designation> {
     records.iter().filter_map(|record| record.stated()).collect()
 }

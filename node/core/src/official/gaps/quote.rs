@@ -67,7 +67,7 @@ impl Quote {
         quotation_of(&self.record, Field::Reasons, &self.text)
     }
 
-    pub(super) fn into_found(self) -> UnionDetail {
+    pub(super) fn into_missing_detail(self) -> UnionDetail {
         let text = format!(
             "{}{}",
             self.text.chars().take(80).collect::<String>(),

@@ -59,7 +59,7 @@ fn changes_of(sources: &EntrySources<'_>, history: &History, facts: &Facts) -> O
     let can_be_amended = history.is_live && sources.entry.is_listed();
     let OutdatedDetails { revision, obstacles } =
         if can_be_amended { OutdatedDetails::of(sources, history) } else { OutdatedDetails::default() };
-    let gap = changed(sources, history.record(), &format!("{words}{obstacles}"));
+    let gap = change_gap(sources, history.record(), &format!("{words}{obstacles}"));
     let remedy = match (revision.concerns_grounds(), revision.has_routine()) {
         (true, _) => Some(Remedy::ReadFirst),
         (false, true) => Some(Remedy::Amend),
@@ -82,7 +82,7 @@ pub(super) fn other_subject(sources: &EntrySources<'_>, history: &History) -> Op
     let [old, new] = [&before.designation.subject, &history.last.designation.subject]
         .map(|subject| format!("“{}” ({})", subject.primary_name(), subject.kind.as_str()));
     let what = format!("it was about {old}, and is now about {new}");
-    Some(Gap { caused: Some(first.imported), ..changed(sources, history.record(), &what) })
+    Some(Gap { caused: Some(first.imported), ..change_gap(sources, history.record(), &what) })
 }
 
 /// A list has removed a record that measures cite. After a merger, the entry's text need not name it.
@@ -104,7 +104,7 @@ fn left_with_measures(sources: &EntrySources<'_>, history: &History) -> Option<G
     }
     let ids = Vec::from_iter(ids).join(", ");
     let what = format!("it left its list on {day}, and another record stays; measures that stood on it: {ids}");
-    Some(Gap { members, remedy: Some(Remedy::CheckMeasures), ..changed(sources, history.record(), &what) })
+    Some(Gap { members, remedy: Some(Remedy::CheckMeasures), ..change_gap(sources, history.record(), &what) })
 }
 
 /// A list has removed one of several records of the subject. If it had only this one, that is another gap.
@@ -113,7 +113,7 @@ fn left_beside_another(sources: &EntrySources<'_>, history: &History) -> Option<
     let was_there = |other: &&History| other.first().imported <= history.first().imported.max(sources.tabled);
     let mut others = sources.histories.iter().filter(|it| it.is_live && it.record().list == history.record().list);
     let other = others.find(was_there).filter(|_| is_named(sources, history.record()))?;
-    Some(changed(sources, history.record(), &format!("it has left its list, which still has {}", other.record())))
+    Some(change_gap(sources, history.record(), &format!("it has left its list, which still has {}", other.record())))
 }
 
 fn is_named(sources: &EntrySources<'_>, record: &SourceRecord) -> bool {
@@ -121,7 +121,7 @@ fn is_named(sources: &EntrySources<'_>, record: &SourceRecord) -> bool {
 }
 
 /// A change about a former entry matters to those who still have a measure on it.
-fn changed(sources: &EntrySources<'_>, record: &SourceRecord, what: &str) -> Gap {
+fn change_gap(sources: &EntrySources<'_>, record: &SourceRecord, what: &str) -> Gap {
     let entry = sources.entry;
     let id = GapId::of(GapKind::ChangedAtSource, &[&entry.id.to_string(), &record.to_string()]);
     let records = vec![record.clone()];

@@ -25,7 +25,7 @@ const LISTING_MAX_CHARS: usize = 300;
 const LISTINGS_MAX_CHARS: usize = 3_000;
 
 /// The statement of a new draft. Its last sentence says what the author must still write.
-pub(super) fn drafted(designations: &[Designation], today: PartialDate) -> String {
+pub(super) fn draft_statement(designations: &[Designation], today: PartialDate) -> String {
     let quotations = quotations(&passages(designations));
     let listings = listings(designations, today);
     format!("{quotations}\n\n{listings}\n\n{} {REQUEST}", Proposal::TO_BE_COMPLETED).trim_start().to_owned()
@@ -130,7 +130,7 @@ mod tests {
     use crate::subjects::subject::{Link, Subject, SubjectKind};
 
     fn drafted(designations: &[Designation]) -> String {
-        super::drafted(designations, "2026-12-01".parse().unwrap())
+        draft_statement(designations, "2026-12-01".parse().unwrap())
     }
 
     fn record(id: &str, reasons: &[&str]) -> Designation {

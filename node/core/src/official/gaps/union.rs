@@ -86,7 +86,7 @@ impl<'a> Union<'a> {
     ) {
         let (is_wanted, mut found) = (self.is_wanted, Vec::new());
         self.add(present, of, T::key, rank, T::covers, |item, records| {
-            let (detail, key) = item.described();
+            let (detail, key) = item.missing_detail();
             found.push(UnionDetail { detail, key, facts: vec![item.fact()], records });
             found.last().is_some_and(is_wanted)
         });

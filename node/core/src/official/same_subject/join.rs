@@ -23,7 +23,7 @@ pub(super) fn groups(mut profiles: Vec<Profile>, decisions: &[Decision]) -> Grou
     let mut joined = SubjectJoiner { profiles: &profiles, different: &different, sets: Sets::new(profiles.len()) };
 
     let (mut followed, mut contested) = (Vec::new(), Vec::new());
-    let named = agreed(&profiles, &places, &mut contested);
+    let named = agreed_list_evidence(&profiles, &places, &mut contested);
     // Here a record counts for its entry even if that mixes two subjects.
     let (by_people, ignored) =
         SubjectJoiner { different: &[], ..joined.clone() }.keeping_entries_apart(&named, decided(true).collect());
@@ -78,7 +78,11 @@ type Evidence = Vec<(Reason, Vec<usize>)>;
 
 /// Entries of the agreed list, each with the records that it names. A list may have given the id to somebody else since. So if names and
 /// dates differ, a person must decide.
-fn agreed(profiles: &[Profile], places: &HashMap<&SourceRecord, usize>, contested: &mut Vec<Join>) -> Evidence {
+fn agreed_list_evidence(
+    profiles: &[Profile],
+    places: &HashMap<&SourceRecord, usize>,
+    contested: &mut Vec<Join>,
+) -> Evidence {
     let mut evidence = Evidence::new();
     for (i, entry) in profiles.iter().enumerate().filter(|(_, profile)| profile.record().entry().is_some()) {
         let (because, mut among) = (Reason::Agreed(entry.record().clone()), vec![i]);

@@ -88,7 +88,7 @@ impl NameDigests {
     pub fn are_in(&self, part: &PublicPart) -> bool {
         Mention::passages(part).map(Prose::of).any(|prose| {
             let is_there = |(length, digest): &(usize, Hex32)| {
-                prose.runs(*length).any(|run| keyed(self.key, &run.words) == *digest)
+                prose.runs(*length).any(|run| keyed_digest(self.key, &run.words) == *digest)
             };
             self.digests.iter().any(is_there)
         })
@@ -102,7 +102,7 @@ fn with_initials(name: &[String]) -> impl Iterator<Item = Vec<String>> {
     pairs.map(|(word, other)| vec![word.clone(), other.chars().take(1).collect()])
 }
 
-fn keyed(key: Hex32, run: &[String]) -> Hex32 {
+fn keyed_digest(key: Hex32, run: &[String]) -> Hex32 {
     Hex32(sha256(format!("{key} {}", sorted(run).join(" ")).as_bytes()))
 }
 
@@ -138,7 +138,7 @@ impl Mention {
             found.extend(self.in_links(part).map(|name| sorted(&words(name))).filter(|name| !own.contains(name)));
         }
         let names = found.iter().flat_map(|name| with_initials(name).chain([name.clone()]));
-        NameDigests { key, digests: names.map(|name| (name.len(), keyed(key, &name))).collect() }
+        NameDigests { key, digests: names.map(|name| (name.len(), keyed_digest(key, &name))).collect() }
     }
 
     /// Whether a statement, a reason or a measure has one of the names.

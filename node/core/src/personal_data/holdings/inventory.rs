@@ -237,7 +237,7 @@ pub static INVENTORY: &[StoredTextKind] = &[
 ];
 
 /// The places that a search reads.
-pub fn searched() -> Vec<Place> {
+pub fn searched_places() -> Vec<Place> {
     let mut places = Vec::new();
     for kept in INVENTORY {
         if let Search::Finds(place) = kept.search

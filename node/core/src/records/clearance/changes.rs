@@ -36,7 +36,7 @@ impl People {
             names.flat_map(|name| changes(name, &before.row(name), &self.row(name))).collect();
         if all.len() > CHANGES_MAX {
             let more = all.split_off(CHANGES_MAX).len();
-            all.push(touched(ClearanceEvent::More, &[&more.to_string()]));
+            all.push(accessed_resource(ClearanceEvent::More, &[&more.to_string()]));
         }
         all
     }
@@ -45,8 +45,8 @@ impl People {
 fn changes(name: &str, old: &Person, new: &Person) -> Vec<AccessedResource> {
     let tiers = format!("{} → {}", old.tier, new.tier);
     let of_tier = match new.tier.cmp(&old.tier) {
-        Ordering::Greater => Some(touched(ClearanceEvent::Raised, &[name, &tiers])),
-        Ordering::Less => Some(touched(ClearanceEvent::Lowered, &[name, &tiers])),
+        Ordering::Greater => Some(accessed_resource(ClearanceEvent::Raised, &[name, &tiers])),
+        Ordering::Less => Some(accessed_resource(ClearanceEvent::Lowered, &[name, &tiers])),
         Ordering::Equal => None,
     };
     let others = [
@@ -55,11 +55,14 @@ fn changes(name: &str, old: &Person, new: &Person) -> Vec<AccessedResource> {
         (ClearanceEvent::TitlesAllowed, new.sees_titles && !old.sees_titles),
         (ClearanceEvent::TitlesDenied, old.sees_titles && !new.sees_titles),
     ];
-    let others = others.into_iter().filter(|(_, has_happened)| *has_happened).map(|(event, _)| touched(event, &[name]));
+    let others = others
+        .into_iter()
+        .filter(|(_, has_happened)| *has_happened)
+        .map(|(event, _)| accessed_resource(event, &[name]));
     of_tier.into_iter().chain(others).collect()
 }
 
-fn touched(event: ClearanceEvent, because: &[&str]) -> AccessedResource {
+fn accessed_resource(event: ClearanceEvent, because: &[&str]) -> AccessedResource {
     let because = because.iter().map(ToString::to_string).collect();
     AccessedResource { because, ..AccessedResource::resource("people").by(event.as_str()) }
 }

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use comity_client::invitation::Invitation;
 use comity_client::signing;
-use comity_core::list::{Command, check_accepted};
+use comity_core::list::{Command, check_for_replay};
 use comity_core::members::roster::MemberState;
 use comity_identity::decision_key::DecisionKey;
 use comity_offline::exit::Exit;
@@ -43,7 +43,7 @@ impl SignedReplacementView {
         let file = folder.join(COMMAND_FILE);
         let invalid =
             |why: String| Failure::error(format!("{}: {why}", file.display())).next(sign_again(folder.display()));
-        let checked = check_accepted(invitation.genesis.federation(), &read_bounded(&file, FILE_MAX_BYTES)?)
+        let checked = check_for_replay(invitation.genesis.federation(), &read_bounded(&file, FILE_MAX_BYTES)?)
             .map_err(|refusal| invalid(refusal.to_string()))?;
         let Command::ReplaceNode(replace) = checked.command() else {
             return Err(invalid("not the replacement of a node".to_owned()));

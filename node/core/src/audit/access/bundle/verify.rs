@@ -272,9 +272,11 @@ impl BundleVerifier {
             }
             Shape::Range | Shape::Selected => {}
         }
-        let Some((salted, after)) = sized(after, number, 32, 32 + RECORD_MAX_BYTES)? else { return Ok(None) };
+        let Some((salted, after)) = read_length_prefixed(after, number, 32, 32 + RECORD_MAX_BYTES)? else {
+            return Ok(None);
+        };
         let room = 32 + RECORD_MAX_BYTES - salted.len();
-        let Some((annex, after)) = sized(after, number, 0, room)? else { return Ok(None) };
+        let Some((annex, after)) = read_length_prefixed(after, number, 0, room)? else { return Ok(None) };
         let mut used = LEAF_HEAD_BYTES + 8 + salted.len() + annex.len();
         let hash = merkle::leaf_hash(salted);
         if hash != expected {
@@ -342,7 +344,7 @@ impl BundleVerifier {
 type Split<'a> = (&'a [u8], &'a [u8]);
 
 /// Reads a length and that many bytes. `None` if they are not complete yet.
-fn sized(rest: &[u8], leaf: u64, min: usize, max: usize) -> Result<Option<Split<'_>>, InvalidBundle> {
+fn read_length_prefixed(rest: &[u8], leaf: u64, min: usize, max: usize) -> Result<Option<Split<'_>>, InvalidBundle> {
     let Some((length, rest)) = rest.split_first_chunk::<4>() else { return Ok(None) };
     let bytes = u32::from_be_bytes(*length);
     let length = usize::try_from(bytes).ok().filter(|length| (min..=max).contains(length));

@@ -38,7 +38,7 @@ pub fn leaf_block(number: u64, leaf: &AccessLeaf, with_annex: bool, out: &mut Ve
 }
 
 /// Writes a complete bundle, piece by piece, with the leaves of these numbers. `None` if the log lacks something that the header names.
-pub fn whole(
+pub fn write_bundle(
     header: &Header,
     log: &MerkleLog,
     numbers: impl IntoIterator<Item = u64>,
