@@ -71,12 +71,12 @@ impl Leaf {
     fn new(certificate: &X509Certificate<'_>, uri: &str, der: &[u8]) -> Result<Self, RefusedCertificate> {
         let id = uri.parse().map_err(RefusedCertificate::MalformedSpiffe)?;
         let (not_before, not_after) = validity(certificate)?;
-        Ok(Self { id, not_before, not_after, sha256: sha256(der), logged: logged(certificate, not_before) })
+        Ok(Self { id, not_before, not_after, sha256: sha256(der), logged: logged_certificate(certificate, not_before) })
     }
 }
 
 /// How the access log names a certificate.
-pub(crate) fn logged(certificate: &X509Certificate<'_>, issued: Timestamp) -> LoggedCertificate {
+pub(crate) fn logged_certificate(certificate: &X509Certificate<'_>, issued: Timestamp) -> LoggedCertificate {
     let key = Hex32(sha256(certificate.public_key().raw));
     LoggedCertificate { key, serial: Serial::new(certificate.raw_serial()).to_string(), issued }
 }

@@ -64,7 +64,7 @@ impl CardTrust {
         let checked = ensure_is_card(der).map_err(|cause| link.fault(cause)).and_then(|()| self.chain(&link, now));
         let card = Card {
             subject: parsed.subject().to_string(),
-            logged: certificate::logged(&parsed, not_before),
+            logged: certificate::logged_certificate(&parsed, not_before),
             not_after,
             sha256: sha256(der),
             chain: checked.clone().unwrap_or_default().into(),
