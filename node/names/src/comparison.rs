@@ -393,9 +393,9 @@ impl<'a> Comparison<'a> {
             None => [MISSING_FIRST, MISSING_MIDDLE, MISSING_LAST],
         };
         conflict
-            + unpaired(asked, self.extra, [EXTRA_FIRST, EXTRA_MIDDLE, EXTRA_LAST], EXTRA_PER_BIT)
+            + unpaired_cost(asked, self.extra, [EXTRA_FIRST, EXTRA_MIDDLE, EXTRA_LAST], EXTRA_PER_BIT)
             + if missing == self.missing { 0.0 } else { CUT }
-            + unpaired(listed, missing, missing_costs, MISSING_PER_BIT)
+            + unpaired_cost(listed, missing, missing_costs, MISSING_PER_BIT)
     }
 
     /// The first of two surnames that the list sets apart by a comma, if few others have it and the second is missing.
@@ -449,7 +449,7 @@ fn tells_apart(name: &Name, places: Places) -> bool {
 }
 
 /// The cost of words that only this name has. For a person it depends on their places, and otherwise on their rarity.
-fn unpaired(name: &Name, places: Places, [first, middle, last]: [f32; 3], per_bit: f32) -> f32 {
+fn unpaired_cost(name: &Name, places: Places, [first, middle, last]: [f32; 3], per_bit: f32) -> f32 {
     let cost = |term: &Term| match name.class {
         _ if term.places & name.main == 0 => MINOR_WORD,
         _ if term.places & name.bracketed != 0 => BRACKETED_WORD,

@@ -5,7 +5,7 @@ use comity_core::subjects::subject::CountryCode;
 use crate::dictionary;
 use crate::letters::{Script, tokens};
 use crate::minor_words::OF_ORGANIZATIONS;
-use crate::name::{Class, Name, merged};
+use crate::name::{Class, Name, merge_tokens};
 use crate::remarks::{BracketedText, pieces};
 
 /// What stands beside a place in a remark that names nobody.
@@ -49,13 +49,13 @@ pub(crate) fn enumerated_names(text: &str, class: Class) -> Vec<String> {
     if class == Class::Person || !(text.contains(", ") || text.contains(" and ")) {
         return Vec::new();
     }
-    let names = enumerated(text).filter(|name| is_name(name, "", class));
+    let names = enumerated_parts(text).filter(|name| is_name(name, "", class));
     let names: Vec<String> = names.map(str::to_owned).collect();
     if names.len() > 1 { names } else { Vec::new() }
 }
 
 /// The parts between commas and `and` that have a rare word.
-fn enumerated(text: &str) -> impl Iterator<Item = &str> {
+fn enumerated_parts(text: &str) -> impl Iterator<Item = &str> {
     let parts = text.split(", ").flat_map(|names| names.split(" and "));
     parts.filter(|name| tokens(name).iter().any(|word| is_rare(&word.letters)))
 }
@@ -72,7 +72,7 @@ pub(crate) fn is_ordinary_phrase(text: &str, class: Class) -> bool {
 /// have a rare word.
 fn without_remarks(text: &str) -> Vec<String> {
     let mut names = pieces(text);
-    let enumerated = names.iter().skip(1).flat_map(|names| enumerated(names));
+    let enumerated = names.iter().skip(1).flat_map(|names| enumerated_parts(names));
     let is_part = |name: &&str| names.iter().all(|whole| whole != name);
     let parts: Vec<String> = enumerated.filter(is_part).map(str::to_owned).collect();
     names.extend(parts);
@@ -145,7 +145,7 @@ pub(crate) fn abbreviates(short: &str, name: &str) -> bool {
 
 /// Whether it is a legal form, perhaps with words such as `the`.
 fn has_only_minor_words(text: &str) -> bool {
-    let words = merged(tokens(text), Class::Organization);
+    let words = merge_tokens(tokens(text), Class::Organization);
     let mut rest = words.as_slice();
     while let length @ 1.. = OF_ORGANIZATIONS.longest(rest) {
         rest = rest.split_at(length).1;

@@ -9,7 +9,7 @@ use std::ops::Range;
 use rustc_hash::FxBuildHasher;
 
 use crate::letters::{Letters, Script, Token};
-use crate::name::{Class, WORDS_MAX, main_words, merged};
+use crate::name::{Class, WORDS_MAX, main_words, merge_tokens};
 use crate::table::Table;
 use crate::{arabic, dictionary, minor_words};
 
@@ -130,7 +130,7 @@ fn given_names_and_surname(words: &[Token]) -> (&[Token], &[Token]) {
 
 /// From the first main word to the last. `None` if those are all ordinary words.
 fn without_legal_form(words: Vec<Token>) -> Option<Vec<u8>> {
-    let mut words = merged(words, Class::Organization);
+    let mut words = merge_tokens(words, Class::Organization);
     words.truncate(WORDS_MAX);
     let (main, _) = main_words(&words, Class::Organization);
     let words = words.get(main.trailing_zeros() as usize..=main.checked_ilog2()? as usize)?;

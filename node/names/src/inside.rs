@@ -18,7 +18,7 @@ use crate::index::Index;
 use crate::letters::{Script, Token};
 use crate::listed::{Names, Place};
 use crate::minor_words;
-use crate::name::{Class, Name, Places, Term, WORDS_MAX, merged};
+use crate::name::{Class, Name, Places, Term, WORDS_MAX, merge_tokens};
 use crate::phrases::{self, is_of_people, is_of_sentences, may_be_in_name};
 use crate::verdict::Reason;
 
@@ -101,7 +101,7 @@ pub(crate) fn parted_at_digits(text: &str) -> Option<String> {
 /// The names of one class in a text.
 pub(crate) fn find(names: Names<'_>, text: &[Token], sort: Sort) -> Vec<Inside> {
     let class = names.index.class;
-    let words = merged(text.to_vec(), class);
+    let words = merge_tokens(text.to_vec(), class);
     let mut found = Vec::new();
     for start in (0..=words.len().saturating_sub(WORDS_MAX + 1 - STEP_WORDS)).step_by(STEP_WORDS) {
         let words = words.get(start..words.len().min(start + WORDS_MAX)).unwrap_or_default();

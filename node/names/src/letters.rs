@@ -84,7 +84,7 @@ pub fn without_accents(text: &str) -> String {
 
 pub(crate) fn tokens(text: &str) -> Vec<Token> {
     let mut tokens =
-        if text.is_ascii() { divided(text.chars()) } else { divided(text.chars().filter(|c| *c != '´').nfkc()) };
+        if text.is_ascii() { tokenise(text.chars()) } else { tokenise(text.chars().filter(|c| *c != '´').nfkc()) };
     let is_disguised = tokens.iter().any(|token| is_mixed(&token.written))
         && (tokens.iter().all(|token| as_latin(&token.written).is_some())
             || text.matches(is_greek_or_cyrillic).count() < text.bytes().filter(u8::is_ascii_alphabetic).count());
@@ -106,7 +106,7 @@ pub(crate) fn tokens(text: &str) -> Vec<Token> {
     tokens
 }
 
-fn divided(text: impl Iterator<Item = char>) -> Vec<Token> {
+fn tokenise(text: impl Iterator<Item = char>) -> Vec<Token> {
     let mut tokens: Vec<Token> = Vec::new();
     let (mut is_in_word, mut is_bracketed, mut follows_comma) = (false, false, false);
     let mut follows_break = false;

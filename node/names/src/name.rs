@@ -116,7 +116,7 @@ impl Name {
         class: Class,
         mut word: impl FnMut(&[u8], Script, bool) -> Arc<Word>,
     ) -> Self {
-        let mut tokens = merged(tokens, class);
+        let mut tokens = merge_tokens(tokens, class);
         tokens.truncate(WORDS_MAX);
         if class == Class::Organization {
             add_plain_articles(&mut tokens);
@@ -225,7 +225,7 @@ impl Name {
 }
 
 /// Makes one word of `Abd al` and of `S.A.`.
-pub(crate) fn merged(tokens: Vec<Token>, class: Class) -> Vec<Token> {
+pub(crate) fn merge_tokens(tokens: Vec<Token>, class: Class) -> Vec<Token> {
     let mut words: Vec<Token> = Vec::with_capacity(tokens.len());
     let mut follows_letter = false;
     for token in tokens {

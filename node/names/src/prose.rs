@@ -3,7 +3,7 @@
 use rustc_hash::FxHashMap;
 
 use crate::letters::{Letters, Script, Token, tokens};
-use crate::name::{Class, Name, Places, Term, merged};
+use crate::name::{Class, Name, Places, Term, merge_tokens};
 use crate::number;
 use crate::search::NameSearch;
 use crate::word::Word;
@@ -54,7 +54,7 @@ impl ProseSearch {
     }
 
     fn fit_of_words(&mut self, text: &str) -> Option<Fit> {
-        let (name, words) = (self.search.as_person()?, merged(tokens(text), Class::Person));
+        let (name, words) = (self.search.as_person()?, merge_tokens(tokens(text), Class::Person));
         let mut spelled = |words: &[Token]| {
             let script = words.first().map_or(Script::Latin, |word| word.script);
             if words.iter().any(|word| word.script != script) {

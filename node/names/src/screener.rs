@@ -17,7 +17,7 @@ use crate::letters::{Script, Token, tokens};
 use crate::listed::{NameIndex, Place, may_be_of_person};
 use crate::listed_subject::ListedSubject;
 use crate::minor_words::is_title;
-use crate::name::{Class, Name, WORDS_MAX, merged};
+use crate::name::{Class, Name, WORDS_MAX, merge_tokens};
 use crate::verdict::{Finding, Hit, NotChecked, Reason};
 use crate::{birth, codes, dictionary, inside, number};
 
@@ -82,7 +82,9 @@ pub fn joint_parties(customer: &Customer) -> Vec<String> {
 /// Whether the name of a firm must be compared with this `other` class: a column of companies can have `M/V Tern`.
 fn is_ship_as_firm(tokens: &[Token], class: Option<Class>, other: Class) -> bool {
     let is_prefix = |word: &Token| matches!(word.letters.as_slice(), b"mv" | b"mt" | b"vessel" | b"tanker");
-    class == Some(Class::Organization) && other == Class::Craft && merged(tokens.to_vec(), other).iter().any(is_prefix)
+    class == Some(Class::Organization)
+        && other == Class::Craft
+        && merge_tokens(tokens.to_vec(), other).iter().any(is_prefix)
 }
 
 impl NameIndex {
