@@ -19,7 +19,7 @@ pub(crate) fn check(party: MemberId, policy: &Value, faults: &mut Vec<Fault>) {
                 for (attribute, other) in [(left, right), (right, left)] {
                     if let Some(attribute) = attribute_of(attribute) {
                         literals(other, &mut |value| {
-                            if let Some(expected) = unexpected(party, &attribute, value) {
+                            if let Some(expected) = allowed_values_if_invalid(party, &attribute, value) {
                                 let value = shorten(value);
                                 faults.push(Fault::NeverEqual { attribute: attribute.clone(), value, expected });
                             }
@@ -57,7 +57,7 @@ fn literals(expression: &Value, found: &mut impl FnMut(&str)) {
 }
 
 /// The values that the attribute can have, if this is not one of them.
-fn unexpected(party: MemberId, attribute: &str, value: &str) -> Option<String> {
+fn allowed_values_if_invalid(party: MemberId, attribute: &str, value: &str) -> Option<String> {
     let named = || Value::String(value.to_owned());
     let (fits, expected) = match attribute {
         "resource.kind" => {
