@@ -329,7 +329,7 @@ pub(crate) async fn stand_in(
     let approver = new.author.clone();
     let select = query("SELECT state FROM approval WHERE id = $1").bind(id.as_str());
     match select.fetch_optional(&mut *connection).await? {
-        Some(row) if columns::parsed::<ApprovalState>(&row, "state")? == ApprovalState::Done => return Ok(()),
+        Some(row) if columns::parse_column::<ApprovalState>(&row, "state")? == ApprovalState::Done => return Ok(()),
         Some(_) => {}
         None => insert(connection, sealer, new).await?,
     }
@@ -492,7 +492,7 @@ fn read_signature(row: &Row) -> Result<ApprovalSignature, StoreError> {
     let sig = columns::bytes(row, "sig")?.try_into().map_err(|_| StoreError::Corrupt { column: "sig" })?;
     Ok(ApprovalSignature {
         person: columns::text(row, "person")?,
-        keyid: columns::parsed(row, "keyid")?,
+        keyid: columns::parse_column(row, "keyid")?,
         sig,
         at: columns::instant(row, "at")?,
     })
@@ -508,9 +508,9 @@ fn read(row: &Row, sealer: &Sealer) -> Result<Approval, StoreError> {
     Ok(Approval {
         id,
         position: columns::count(row, "position")?,
-        kind: columns::parsed(row, "kind")?,
-        state: columns::parsed(row, "state")?,
-        author: columns::parsed(row, "author")?,
+        kind: columns::parse_column(row, "kind")?,
+        state: columns::parse_column(row, "state")?,
+        author: columns::parse_column(row, "author")?,
         author_chain: row.get("author_chain")?,
         payload: key.open(PAYLOAD, &columns::bytes(row, PAYLOAD)?)?,
         summary: String::from_utf8(summary).map_err(|_| StoreError::Corrupt { column: SUMMARY })?,

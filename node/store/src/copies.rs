@@ -194,17 +194,17 @@ impl Copies {
         .bind(hidden.to_sql())
         .fetch_all(&mut self.database.read().await?)
         .await?;
-        rows.iter().map(|row| Ok((columns::parsed(row, "origin")?, columns::count(row, "n")?))).collect()
+        rows.iter().map(|row| Ok((columns::parse_column(row, "origin")?, columns::count(row, "n")?))).collect()
     }
 }
 
 pub(crate) fn read(row: &Row, sealer: &Sealer) -> Result<StoredCopy, StoreError> {
-    let record: RecordId = columns::parsed(row, "record")?;
+    let record: RecordId = columns::parse_column(row, "record")?;
     let (item, sealed) = open_item(row, sealer)?;
     let path = columns::bytes(row, "path")?;
     Ok(StoredCopy {
         record,
-        origin: columns::parsed(row, "origin")?,
+        origin: columns::parse_column(row, "origin")?,
         position: columns::count(row, "position")?,
         item,
         sealed,

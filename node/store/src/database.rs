@@ -107,8 +107,8 @@ impl Database {
         let writing = writing.pragma("cache_size", WRITER_CACHE).pragma("wal_autocheckpoint", CHECKPOINT_PAGES);
         let options = options.pragma("cache_size", READER_CACHE);
         let files = DatabaseFiles::of(path).map_err(|source| OpenError::File { path: path.to_owned(), source })?;
-        let writer = bounded(1).connect_with(writing).await.map_err(StoreError::from)?;
-        let reader = bounded(READERS).connect_lazy_with(options.read_only(true));
+        let writer = pool_options(1).connect_with(writing).await.map_err(StoreError::from)?;
+        let reader = pool_options(READERS).connect_lazy_with(options.read_only(true));
         let database = Self { files: Some(Arc::new(files)), ..Self::new(Pools::Sqlite { writer, reader }) };
         // The process before this one may have ended after a failed sync.
         database.is_unsynced.store(true, Ordering::Release);
@@ -423,7 +423,7 @@ fn spawn(task: Pin<Box<dyn Future<Output = ()> + Send>>) {
     tokio::spawn(task);
 }
 
-fn bounded(connections: u32) -> SqlitePoolOptions {
+fn pool_options(connections: u32) -> SqlitePoolOptions {
     SqlitePoolOptions::new()
         .max_connections(connections)
         .acquire_timeout(ACQUIRE_TIMEOUT)

@@ -411,7 +411,7 @@ async fn prepare(
 ///
 /// INVARIANT: this is done before anybody reads, whichever backup the database comes from.
 async fn repeat_erasures(database: &Database, sealer: &Sealer, erasures: &ErasureJournal) -> Result<usize, OpenError> {
-    let lines = erasures.lines_after(taken_back::known(&mut database.writer().await?).await?)?;
+    let lines = erasures.lines_after(taken_back::applied_bytes(&mut database.writer().await?).await?)?;
     let sealer = sealer.clone();
     let written = database.write(move |connection| {
         Box::pin(async move {

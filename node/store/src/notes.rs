@@ -191,7 +191,7 @@ pub(crate) fn read(sealer: &Sealer, kind: NoteKind, row: &Row) -> Result<StoredN
         kind,
         matter: columns::text(row, "matter")?,
         document: document(sealer, row)?,
-        author: columns::parsed(row, "author")?,
+        author: columns::parse_column(row, "author")?,
         at: columns::instant(row, "at")?,
     })
 }

@@ -99,8 +99,8 @@ impl OfficialLists {
         let rows = select.bind(at.as_micros()).fetch_all(&mut self.database.read().await?).await?;
         let record = |row| {
             Ok::<_, StoreError>(SourceRecord {
-                list: columns::parsed(row, "list")?,
-                id: columns::parsed(row, "record")?,
+                list: columns::parse_column(row, "list")?,
+                id: columns::parse_column(row, "record")?,
             })
         };
         rows.iter().map(|row| Ok((record(row)?, columns::instant(row, "at")?))).collect()

@@ -108,7 +108,7 @@ impl Recalls {
             .await?;
         let mut found = Vec::with_capacity(rows.len());
         for row in &rows {
-            found.extend(load(&mut connection, &self.sealer, columns::parsed(row, "id")?).await?);
+            found.extend(load(&mut connection, &self.sealer, columns::parse_column(row, "id")?).await?);
         }
         Ok(found)
     }
@@ -273,7 +273,7 @@ pub(crate) async fn load(
         false => None,
     };
     let Some(first) = rows.first().or(without_parties.as_ref()) else { return Ok(None) };
-    let recall: RecordId = columns::parsed(first, "recall")?;
+    let recall: RecordId = columns::parse_column(first, "recall")?;
     let Some(own) = rows::load(connection, sealer, recall).await? else { return Ok(None) };
     let Document::Recall(document) = own.document else { return Err(StoreError::Corrupt { column: "document" }) };
     let parties = rows.iter().map(|row| answer_of(row, sealer)).collect::<Result<_, _>>()?;
@@ -290,7 +290,7 @@ pub(crate) async fn load(
 
 fn answer_of(row: &Row, sealer: &Sealer) -> Result<PartyAnswer, StoreError> {
     Ok(PartyAnswer {
-        party: columns::parsed(row, "party")?,
+        party: columns::parse_column(row, "party")?,
         fetched: columns::instant_if_any(row, "fetched_at")?,
         answer: columns::parsed_if_any(row, "answer")?,
         envelope: reasons::open(row, sealer)?.or(columns::bytes_if_any(row, "envelope")?),
@@ -318,7 +318,7 @@ async fn to_send(
     .await?;
     let mut recalls = Vec::with_capacity(rows.len());
     for row in &rows {
-        let recall: RecordId = columns::parsed(row, "recall")?;
+        let recall: RecordId = columns::parse_column(row, "recall")?;
         query("UPDATE recall_party SET fetched_at = $3 WHERE recall = $1 AND party = $2 AND fetched_at IS NULL")
             .bind(recall.to_string())
             .bind(party.as_str())
@@ -328,7 +328,7 @@ async fn to_send(
         recalls.push(RecallToSend {
             position: columns::count(row, "position")?,
             recall,
-            record: columns::parsed(row, "record")?,
+            record: columns::parse_column(row, "record")?,
             started: columns::instant(row, "created_at")?,
         });
     }

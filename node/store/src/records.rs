@@ -244,7 +244,8 @@ impl Records {
             }
         };
         while let Some(rows) = page.next_rows(&mut connection, select, kind.map_or("", RecordKind::as_str)).await? {
-            let ids: Vec<RecordId> = rows.iter().map(|row| columns::parsed(row, "id")).collect::<Result<_, _>>()?;
+            let ids: Vec<RecordId> =
+                rows.iter().map(|row| columns::parse_column(row, "id")).collect::<Result<_, _>>()?;
             page.found.extend(rows::load_all(&mut connection, &self.sealer, &ids).await?);
         }
         Ok(page.found)
@@ -256,7 +257,7 @@ impl Records {
         let keys: Vec<String> = targets.iter().map(ToString::to_string).collect();
         let select = "SELECT record FROM record_link WHERE target IN ";
         let rows = select_in(&mut self.database.read().await?, select, None, &keys, "").await?;
-        rows.iter().map(|row| columns::parsed(row, "record")).collect()
+        rows.iter().map(|row| columns::parse_column(row, "record")).collect()
     }
 
     /// Own records that answer a record, newest first. At most [`LIST_MAX_ROWS`].
@@ -268,7 +269,7 @@ impl Records {
             .bind(sql_limit(LIST_MAX_ROWS))
             .fetch_all(&mut connection)
             .await?;
-        let ids: Vec<RecordId> = rows.iter().map(|row| columns::parsed(row, "id")).collect::<Result<_, _>>()?;
+        let ids: Vec<RecordId> = rows.iter().map(|row| columns::parse_column(row, "id")).collect::<Result<_, _>>()?;
         rows::load_all(&mut connection, &self.sealer, &ids).await
     }
 
@@ -353,7 +354,7 @@ impl Records {
         let keys: Vec<String> = ids.iter().map(ToString::to_string).collect();
         let select = "SELECT id, created_at FROM record WHERE id IN ";
         let rows = select_in(&mut self.database.read().await?, select, None, &keys, "").await?;
-        rows.iter().map(|row| Ok((columns::parsed(row, "id")?, columns::instant(row, "created_at")?))).collect()
+        rows.iter().map(|row| Ok((columns::parse_column(row, "id")?, columns::instant(row, "created_at")?))).collect()
     }
 
     /// Loads those of these records that have a [`LostVersion`].

@@ -154,7 +154,7 @@ impl Approvals {
 async fn states(connection: &mut Connection, id: &str) -> Result<BTreeMap<usize, ItemState>, StoreError> {
     let rows =
         query("SELECT number, state FROM approval_item WHERE approval = $1").bind(id).fetch_all(connection).await?;
-    rows.iter().map(|row| Ok((number(row)?, columns::parsed(row, "state")?))).collect()
+    rows.iter().map(|row| Ok((number(row)?, columns::parse_column(row, "state")?))).collect()
 }
 
 /// Gives a state to those of the items that still wait.

@@ -35,7 +35,8 @@ impl Ticks {
         let select = select.bind(tick.as_str()).bind(owner(tick, person));
         let rows = select.fetch_all(&mut self.database.read().await?).await?;
         let ticks = rows.iter().map(|row| {
-            let ticked = StoredTick { by: columns::parsed(row, "ticked_by")?, at: columns::instant(row, "ticked_at")? };
+            let ticked =
+                StoredTick { by: columns::parse_column(row, "ticked_by")?, at: columns::instant(row, "ticked_at")? };
             Ok((columns::text(row, "about")?, ticked))
         });
         ticks.collect()
@@ -72,7 +73,7 @@ impl Ticks {
     #[boxed]
     pub async fn since(&self) -> Result<Timestamp, StoreError> {
         let select = query("SELECT value FROM store_note WHERE name = 'ticks_since'");
-        let seconds: i64 = columns::parsed(&select.fetch_one(&mut self.database.read().await?).await?, "value")?;
+        let seconds: i64 = columns::parse_column(&select.fetch_one(&mut self.database.read().await?).await?, "value")?;
         Timestamp::from_micros(seconds.saturating_mul(1_000_000)).ok_or(StoreError::Corrupt { column: "value" })
     }
 }

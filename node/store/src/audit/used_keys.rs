@@ -44,7 +44,7 @@ impl UsedKeys {
         let rows = select.fetch_all(&mut self.database.read().await?).await?;
         let all = rows.iter().map(|row| {
             let uses = columns::document(columns::text(row, "uses")?.as_bytes(), "uses")?;
-            Ok((columns::parsed(row, "who")?, columns::parsed(row, "port")?, uses))
+            Ok((columns::parse_column(row, "who")?, columns::parse_column(row, "port")?, uses))
         });
         all.collect()
     }

@@ -196,7 +196,7 @@ impl Witness {
         rows.iter()
             .map(|row| {
                 Ok(Conflict {
-                    member: columns::parsed(row, "member")?,
+                    member: columns::parse_column(row, "member")?,
                     why: columns::text(row, "why")?,
                     known: note(row, "known")?,
                     offered: note(row, "offered")?,
@@ -382,7 +382,7 @@ fn last_of_each(heads: Vec<WitnessedLog>) -> impl DoubleEndedIterator<Item = Wit
 
 fn read(row: &Row) -> Result<WitnessedLog, StoreError> {
     Ok(WitnessedLog {
-        member: columns::parsed(row, "member")?,
+        member: columns::parse_column(row, "member")?,
         incarnation: columns::count(row, "incarnation")?,
         note: note(row, "note")?,
         at: columns::instant(row, "at")?,

@@ -69,17 +69,17 @@ async fn read(connection: &mut PgConnection) -> sqlx::Result<DumpScope> {
 
 /// An empty database has the schema `public`. Any other must be made by the dump, which a list of tables does not do.
 fn options(schema: &str, own: &[String], in_schema: &[String]) -> Vec<String> {
-    let pattern = |table: &String| format!("{}.{}", quoted(schema), quoted(table));
+    let pattern = |table: &String| format!("{}.{}", quote_identifier(schema), quote_identifier(table));
     if schema == "public" {
         return own.iter().map(|table| format!("--table={}", pattern(table))).collect();
     }
     let others = in_schema.iter().filter(|table| !own.contains(table));
     let excluded = others.map(|table| format!("--exclude-table={}", pattern(table)));
-    [format!("--schema={}", quoted(schema))].into_iter().chain(excluded).collect()
+    [format!("--schema={}", quote_identifier(schema))].into_iter().chain(excluded).collect()
 }
 
 /// A name as an identifier of SQL, which is also how a pattern of `pg_dump` matches nothing else.
-pub(crate) fn quoted(name: &str) -> String {
+pub(crate) fn quote_identifier(name: &str) -> String {
     format!("\"{}\"", name.replace('"', "\"\""))
 }
 

@@ -8,7 +8,7 @@ use sqlx::postgres::PgConnectOptions;
 use sqlx::{AssertSqlSafe, PgConnection};
 
 use crate::backup::contents::tables_of;
-use crate::backup::dump_scope::quoted;
+use crate::backup::dump_scope::quote_identifier;
 use crate::boxed::boxed;
 use crate::database::location::StoreLocation;
 use crate::database::reachability::{Reachability, close};
@@ -126,7 +126,7 @@ impl ScratchDatabase {
     pub async fn store(&mut self) -> Result<StoreLocation, ScratchError> {
         let schema: Option<String> = sqlx::query_scalar(OTHER_SCHEMA).fetch_optional(&mut self.connection).await?;
         // A space would end the option.
-        let path = schema.map(|schema| ("search_path", quoted(&schema).replace(' ', "\\ ")));
+        let path = schema.map(|schema| ("search_path", quote_identifier(&schema).replace(' ', "\\ ")));
         let options = path.into_iter().fold(self.options.clone(), |options, path| options.options([path]));
         Ok(StoreLocation::Server(Box::new(options)))
     }

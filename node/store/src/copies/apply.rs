@@ -141,7 +141,7 @@ pub(super) async fn apply(
     let mut positions: BTreeMap<RecordId, i64> = BTreeMap::new();
     for row in &standing {
         maybe_unused.insert(columns::count(row, "page")?);
-        positions.insert(columns::parsed(row, "record")?, row.get("position")?);
+        positions.insert(columns::parse_column(row, "record")?, row.get("position")?);
     }
     let destroyed = select_in(
         connection,
@@ -152,7 +152,7 @@ pub(super) async fn apply(
     )
     .await?;
     let destroyed: BTreeSet<RecordId> =
-        destroyed.iter().map(|row| columns::parsed(row, "record")).collect::<Result<_, _>>()?;
+        destroyed.iter().map(|row| columns::parse_column(row, "record")).collect::<Result<_, _>>()?;
     let arrivals = earlier_arrivals(connection, sealer, &latest).await?;
     let (mut upserts, mut gone) = (Vec::new(), Vec::new());
     let mut next = next_position(connection).await?;

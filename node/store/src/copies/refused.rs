@@ -26,6 +26,6 @@ impl Copies {
     pub async fn refused_origins(&self) -> Result<Vec<MemberId>, StoreError> {
         let select = query("SELECT DISTINCT origin FROM copy_refusal ORDER BY origin");
         let rows = select.fetch_all(&mut self.database.read().await?).await?;
-        rows.iter().map(|row| columns::parsed(row, "origin")).collect()
+        rows.iter().map(|row| columns::parse_column(row, "origin")).collect()
     }
 }

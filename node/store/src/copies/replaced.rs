@@ -137,7 +137,7 @@ pub(super) async fn consents(connection: &mut Connection, sealer: &Sealer) -> Re
     );
     let mut consents = Vec::new();
     for row in select.fetch_all(connection).await? {
-        let record: RecordId = columns::parsed(&row, "record")?;
+        let record: RecordId = columns::parse_column(&row, "record")?;
         let key = sealer.key(&columns::text(&row, "id")?, &columns::bytes(&row, "seal_key")?);
         let purpose = key.and_then(|key| key.open(PURPOSE, &columns::bytes(&row, PURPOSE)?));
         // The task stays if the name of the court is damaged.

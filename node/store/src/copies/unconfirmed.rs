@@ -32,5 +32,5 @@ pub(super) async fn origins(connection: &mut Connection, hidden: &HiddenMarkings
                   WHERE EXISTS (SELECT 1 FROM copy c WHERE c.origin = u.origin AND c.retained = 0
                                 AND $1 NOT LIKE '%,' || c.marking || ',%') ORDER BY u.origin";
     let rows = query(select).bind(hidden.to_sql()).fetch_all(connection).await?;
-    rows.iter().map(|row| columns::parsed(row, "origin")).collect()
+    rows.iter().map(|row| columns::parse_column(row, "origin")).collect()
 }

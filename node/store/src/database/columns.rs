@@ -30,7 +30,7 @@ pub(crate) fn bytes_if_any(row: &Row, column: &'static str) -> Result<Option<Vec
 }
 
 /// Parses a text column.
-pub(crate) fn parsed<T: FromStr>(row: &Row, column: &'static str) -> Result<T, StoreError> {
+pub(crate) fn parse_column<T: FromStr>(row: &Row, column: &'static str) -> Result<T, StoreError> {
     text(row, column)?.parse().map_err(|_| StoreError::Corrupt { column })
 }
 

@@ -55,7 +55,7 @@ impl DatabaseFiles {
         self.ensure_unmoved()?;
         let mut known = self.log_opened.lock().unwrap_or_else(PoisonError::into_inner);
         if known.is_none() {
-            *known = file_at(&self.log).map_err(|_| moved(&self.log))?;
+            *known = file_at(&self.log).map_err(|_| moved_error(&self.log))?;
         }
         Ok(())
     }
@@ -72,11 +72,11 @@ fn expect(path: &Path, opened: FileId) -> Result<(), StoreError> {
         Err(error) if error.kind() == io::ErrorKind::PermissionDenied => {
             Err(StoreError::Forbidden { file: name(path) })
         }
-        _ => Err(moved(path)),
+        _ => Err(moved_error(path)),
     }
 }
 
-fn moved(path: &Path) -> StoreError {
+fn moved_error(path: &Path) -> StoreError {
     StoreError::Moved { file: name(path) }
 }
 

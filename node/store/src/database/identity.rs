@@ -19,7 +19,7 @@ pub(crate) async fn check(connection: &mut Connection, member: MemberId, federat
     // The table does not exist before the first migration. The failed statement has no other effect.
     let row = query("SELECT member, federation FROM store_identity").fetch_optional(connection).await;
     let Ok(Some(row)) = row else { return Ok(()) };
-    let found: MemberId = columns::parsed(&row, "member")?;
+    let found: MemberId = columns::parse_column(&row, "member")?;
     if found != member {
         return Err(OpenError::OtherMember { found, expected: member });
     }

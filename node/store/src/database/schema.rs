@@ -97,7 +97,7 @@ pub(crate) async fn version(connection: &mut Connection) -> Result<i64, StoreErr
     if query(table).fetch_all(connection).await?.is_empty() {
         return Ok(0);
     }
-    columns::parsed(&query(VERSION).fetch_one(connection).await?, "version")
+    columns::parse_column(&query(VERSION).fetch_one(connection).await?, "version")
 }
 
 /// Whether the store has the table of the lease, which the first migration makes.

@@ -24,7 +24,7 @@ impl StoreLocation {
         let Self::Server(options) = self else { return Ok(()) };
         let server = Reachability::new((**options).clone());
         loop {
-            match server.connect().await.map_err(refused) {
+            match server.connect().await.map_err(connection_error) {
                 Ok(connection) => {
                     close(connection).await;
                     return Ok(());
@@ -46,7 +46,7 @@ impl OpenError {
 }
 
 /// Finds out whether a connection pooler or a certificate is the cause, because those need other answers.
-fn refused(error: StoreError) -> OpenError {
+fn connection_error(error: StoreError) -> OpenError {
     let is_temporary = is_temporary(&error);
     let StoreError::Database(error) = error else { return error.into() };
     let said = error.as_database_error().map(|said| said.message().to_owned()).unwrap_or_default();
@@ -65,9 +65,9 @@ fn refused(error: StoreError) -> OpenError {
 /// Refuses a connection pooler that gives each transaction another connection. Prepared statements and locks belong to a session, so they
 /// would be on the wrong connection.
 pub(crate) async fn ensure_own_sessions(writer: &Sessions, reader: &Sessions) -> Result<(), OpenError> {
-    let idle = backend(&mut writer.acquire().await.map_err(refused)?).await?;
+    let idle = backend(&mut writer.acquire().await.map_err(connection_error)?).await?;
     // Such a pooler gives the transaction the connection that was used last.
-    let busy = backend(&mut reader.read().await.map_err(refused)?).await?;
+    let busy = backend(&mut reader.read().await.map_err(connection_error)?).await?;
     if busy == idle { Err(OpenError::SharedSessions) } else { Ok(()) }
 }
 

@@ -18,7 +18,7 @@ pub(super) async fn changes(
 ) -> Result<Vec<Change>, StoreError> {
     let mut after = after.to_owned();
     loop {
-        let rows = changed(connection, list, between, &after, limit).await?;
+        let rows = changed_rows(connection, list, between, &after, limit).await?;
         let Some(last) = rows.last() else { return Ok(Vec::new()) };
         after = columns::text(last, "record")?;
         let mut changes = Vec::with_capacity(rows.len());
@@ -34,7 +34,7 @@ pub(super) async fn changes(
     }
 }
 
-async fn changed(
+async fn changed_rows(
     connection: &mut Connection,
     list: &Slug,
     (from, to): (u64, u64),

@@ -140,7 +140,7 @@ impl Import {
         self.write(gone).await?;
         if self.last.as_ref().is_some_and(|last| !anyway && !is_newer(&new, last))
             && (self.added, self.changed, removed) != (0, 0, 0)
-            && let Some(number) = self.same_earlier(records).await?
+            && let Some(number) = self.find_identical_snapshot(records).await?
         {
             return Err(ImportError::Earlier { number });
         }
@@ -167,7 +167,7 @@ impl Import {
     }
 
     /// The newest snapshot that has exactly the records that this import has stored.
-    async fn same_earlier(&self, records: u64) -> Result<Option<u64>, StoreError> {
+    async fn find_identical_snapshot(&self, records: u64) -> Result<Option<u64>, StoreError> {
         let mut connection = self.database.read().await?;
         let select = query("SELECT number FROM list_snapshot WHERE list = $1 AND records = $2 ORDER BY number DESC");
         for row in select.bind(self.list.as_str()).bind(sql_int(records)).fetch_all(&mut connection).await? {

@@ -24,7 +24,7 @@ impl OfficialLists {
                 unread: columns::parsed_if_any(row, "unread")?,
                 has_only_official_columns: row.get::<Option<i64>>("has_only_official_columns")? == Some(1),
             };
-            Ok((columns::parsed(row, "list")?, (import, settings)))
+            Ok((columns::parse_column(row, "list")?, (import, settings)))
         };
         query("SELECT * FROM official_list")
             .fetch_all(&mut self.database.read().await?)

@@ -140,7 +140,7 @@ pub enum ImportError {
 pub(super) fn snapshot(row: &Row) -> Result<Snapshot, StoreError> {
     let sources = columns::bytes_if_any(row, "sources")?.map(|bytes| columns::document(&bytes, "sources"));
     Ok(Snapshot {
-        list: columns::parsed(row, "list")?,
+        list: columns::parse_column(row, "list")?,
         number: columns::count(row, "number")?,
         member: columns::parsed_if_any(row, "member")?,
         published: columns::parsed_if_any(row, "published")?,
@@ -150,7 +150,7 @@ pub(super) fn snapshot(row: &Row) -> Result<Snapshot, StoreError> {
         added: columns::count(row, "added")?,
         changed: columns::count(row, "changed")?,
         removed: columns::count(row, "removed")?,
-        author: columns::parsed(row, "author")?,
+        author: columns::parse_column(row, "author")?,
         at: columns::instant(row, "at")?,
     })
 }

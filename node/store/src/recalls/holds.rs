@@ -50,8 +50,8 @@ pub(super) async fn get(
     Ok(Some(CopyHold {
         record,
         because: String::from_utf8_lossy(&because).into_owned(),
-        author: columns::parsed(&row, "author")?,
-        approver: columns::parsed(&row, "approver")?,
+        author: columns::parse_column(&row, "author")?,
+        approver: columns::parse_column(&row, "approver")?,
         at: columns::instant(&row, "at")?,
     }))
 }
@@ -88,10 +88,10 @@ pub(super) async fn lift(connection: &mut Connection, sealer: &Sealer, record: R
 }
 
 /// In the order of their ids.
-pub(super) async fn retained(connection: &mut Connection) -> Result<Vec<RetainedCopy>, StoreError> {
+pub(super) async fn retained_copies(connection: &mut Connection) -> Result<Vec<RetainedCopy>, StoreError> {
     let mut found = BTreeMap::new();
     for row in query("SELECT record, at FROM copy_hold").fetch_all(&mut *connection).await? {
-        let record: RecordId = columns::parsed(&row, "record")?;
+        let record: RecordId = columns::parse_column(&row, "record")?;
         let since = columns::instant(&row, "at")?;
         found.insert(record, RetainedCopy { record, since, open: None, closed: Vec::new() });
     }
@@ -105,7 +105,7 @@ pub(super) async fn retained(connection: &mut Connection) -> Result<Vec<Retained
          ORDER BY since",
     );
     for row in versions.fetch_all(connection).await? {
-        let Some(retained) = found.get_mut(&columns::parsed(&row, "record")?) else { continue };
+        let Some(retained) = found.get_mut(&columns::parse_column(&row, "record")?) else { continue };
         let version = markings::marked_version(&row)?;
         if columns::count(&row, "closed")? == 0 {
             retained.open = Some(version);

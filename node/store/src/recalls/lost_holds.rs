@@ -72,7 +72,7 @@ async fn end(connection: &mut Connection, sealer: &Sealer, record: RecordId) -> 
          WHERE record = $1 AND answer = 'retained' RETURNING recall",
     );
     for row in update.bind(record.to_string()).bind(Vec::<u8>::new()).fetch_all(&mut *connection).await? {
-        ReasonOf::Reply(columns::parsed(&row, "recall")?).set(connection, sealer, None).await?;
+        ReasonOf::Reply(columns::parse_column(&row, "recall")?).set(connection, sealer, None).await?;
     }
     Ok(())
 }

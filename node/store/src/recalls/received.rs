@@ -241,7 +241,7 @@ impl ReceivedRecalls {
     /// The records whose copies may not be destroyed, in the order of their ids.
     #[boxed]
     pub async fn retained(&self) -> Result<Vec<RetainedCopy>, StoreError> {
-        holds::retained(&mut self.database.read().await?).await
+        holds::retained_copies(&mut self.database.read().await?).await
     }
 
     fn read_all(&self, rows: &[Row]) -> Result<Vec<ReceivedRecall>, StoreError> {
@@ -334,11 +334,11 @@ async fn destroy(connection: &mut Connection, sealer: &Sealer, record: RecordId)
 
 fn read(row: &Row, sealer: &Sealer) -> Result<ReceivedRecall, StoreError> {
     Ok(ReceivedRecall {
-        recall: columns::parsed(row, "recall")?,
-        record: columns::parsed(row, "record")?,
-        origin: columns::parsed(row, "origin")?,
+        recall: columns::parse_column(row, "recall")?,
+        record: columns::parse_column(row, "record")?,
+        origin: columns::parse_column(row, "origin")?,
         received: columns::instant(row, "received_at")?,
-        answer: columns::parsed(row, "answer")?,
+        answer: columns::parse_column(row, "answer")?,
         reply: reasons::open(row, sealer)?.unwrap_or(columns::bytes(row, "reply")?),
         delivered: columns::instant_if_any(row, "delivered_at")?,
         marking: columns::bytes_if_any(row, "marking")?.map(|it| columns::document(&it, "marking")).transpose()?,

@@ -138,7 +138,7 @@ impl Eraser {
     pub async fn authors_of_erased(&self) -> Result<Vec<SpiffeId>, StoreError> {
         let select = query("SELECT DISTINCT author FROM record WHERE kind = 'proposal' AND LENGTH(seal_key) = 0");
         let rows = select.fetch_all(&mut self.database.read().await?).await?;
-        rows.iter().map(|row| columns::parsed(row, "author")).collect()
+        rows.iter().map(|row| columns::parse_column(row, "author")).collect()
     }
 
     /// Whether the database is PostgreSQL, which keeps deleted rows for a time.
@@ -157,7 +157,7 @@ impl Eraser {
 async fn not_erased(connection: &mut Connection, ids: &[String]) -> Result<BTreeSet<RecordId>, StoreError> {
     let select = "SELECT id FROM record WHERE LENGTH(seal_key) > 0 AND id IN ";
     let rows = select_in(connection, select, None, ids, "").await?;
-    rows.iter().map(|row| columns::parsed(row, "id")).collect()
+    rows.iter().map(|row| columns::parse_column(row, "id")).collect()
 }
 
 /// Returns whether any of these reviews had reasons.
@@ -250,7 +250,8 @@ async fn dismiss_gaps(
     let draft = sealer.unless_damaged(id, rows::load(connection, sealer, id).await)?.flatten();
     let marking = draft.map_or_else(|| Marking::originator_only(Tier::TopSecret), |row| row.document.marking().clone());
     for matter in gaps {
-        let (position, author) = (notes::newest_position(connection).await? + 1, columns::parsed(&row, "author")?);
+        let (position, author) =
+            (notes::newest_position(connection).await? + 1, columns::parse_column(&row, "author")?);
         let note = StoredNote {
             position,
             kind: NoteKind::ErasedDraft,

@@ -41,7 +41,7 @@ pub(super) async fn terms(
             purpose = Some(String::from_utf8_lossy(&key.open(PURPOSE, &sealed)?).into_owned());
         }
         let terms = ShareTerms::new(purpose.as_deref(), columns::instant_if_any(&row, "reported_ends_at")?);
-        found.insert(columns::parsed(&row, "party")?, terms);
+        found.insert(columns::parse_column(&row, "party")?, terms);
     }
     Ok(found)
 }

@@ -19,7 +19,7 @@ use crate::sharing::shares;
 pub(super) async fn among(connection: &mut Connection, records: &[RecordId]) -> Result<Vec<RecordId>, StoreError> {
     let keys: Vec<String> = records.iter().map(ToString::to_string).collect();
     let rows = select_in(connection, "SELECT id FROM record WHERE in_doubt > 0 AND id IN ", None, &keys, "").await?;
-    rows.iter().map(|row| columns::parsed(row, "id")).collect()
+    rows.iter().map(|row| columns::parse_column(row, "id")).collect()
 }
 
 /// Refuses a record whose present version must go nowhere.

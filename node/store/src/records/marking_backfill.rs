@@ -36,7 +36,7 @@ async fn fill(connection: &mut Connection, sealer: Sealer, first: i64) -> Result
          WHERE r.position >= $1 AND r.position < $2 AND v.version <> r.version",
     );
     for row in former.bind(first).bind(end).fetch_all(connection).await? {
-        let (id, version) = (columns::parsed(&row, "record")?, columns::parsed(&row, "version")?);
+        let (id, version) = (columns::parse_column(&row, "record")?, columns::parse_column(&row, "version")?);
         let document = match rows::document(connection, &sealer, id, version).await {
             Ok(None) | Err(StoreError::Corrupt { .. } | StoreError::Sealed { .. }) => continue,
             Ok(Some(document)) => document,

@@ -61,7 +61,7 @@ impl Markings {
              FROM former_marking f JOIN marking m ON m.id = f.marking WHERE f.record LIKE '%-E-%' ORDER BY f.since",
         );
         let rows = select.fetch_all(&mut self.database.read().await?).await?;
-        rows.iter().map(|row| Ok((columns::parsed(row, "record")?, marked_version(row)?))).collect()
+        rows.iter().map(|row| Ok((columns::parse_column(row, "record")?, marked_version(row)?))).collect()
     }
 
     /// The versions of each record, the newest last. A record of which none is known is left out.
@@ -80,7 +80,7 @@ impl Markings {
             }
         }
         for row in select_in(&mut connection, FORMER, None, &keys, " ORDER BY f.since").await?.iter().chain(&current) {
-            histories.entry(columns::parsed(row, "record")?).or_default().push(marked_version(row)?);
+            histories.entry(columns::parse_column(row, "record")?).or_default().push(marked_version(row)?);
         }
         Ok(histories)
     }
@@ -121,7 +121,7 @@ impl Markings {
 /// From the columns `version`, `since` and `text`.
 pub(crate) fn marked_version(row: &Row) -> Result<MarkedVersion, StoreError> {
     let since = columns::instant(row, "since")?;
-    Ok(MarkedVersion { version: columns::parsed(row, "version")?, marking: read(row)?, since })
+    Ok(MarkedVersion { version: columns::parse_column(row, "version")?, marking: read(row)?, since })
 }
 
 /// From the column `text`.

@@ -39,7 +39,7 @@ pub(crate) async fn replace(
     document.set_marking(marking);
     let delete = query("DELETE FROM record_version WHERE record = $1 AND version = $2 RETURNING author");
     let deleted = delete.bind(record.to_string()).bind(row.version.to_string()).fetch_one(&mut *connection).await?;
-    let author = crate::database::columns::parsed(&deleted, "author")?;
+    let author = crate::database::columns::parse_column(&deleted, "author")?;
     // This version is never sent, so its salts hide nothing.
     let revision = Revision { version: row.version, document, author, at: row.written, salts: [Hex32([0; 32]); 2] };
     rows::insert_version(connection, &key, record, row.ordinal, &revision).await?;

@@ -185,7 +185,7 @@ pub(super) async fn load_all(
     let mut share_rows = share_rows(connection, &keys).await?;
     let mut found = BTreeMap::new();
     for row in &rows {
-        let id: RecordId = columns::parsed(row, "id")?;
+        let id: RecordId = columns::parse_column(row, "id")?;
         let record = async {
             let key = sealer.key(&id.to_string(), &columns::bytes(row, "seal_key")?)?;
             let shares = shares(&share_rows.remove(&id).unwrap_or_default(), &key)?;
@@ -206,12 +206,12 @@ fn read(
     Ok(StoredRecord {
         id,
         position: columns::count(row, "position")?,
-        state: columns::parsed(row, "state")?,
-        version: columns::parsed(row, "version")?,
+        state: columns::parse_column(row, "state")?,
+        version: columns::parse_column(row, "version")?,
         ordinal: columns::count(row, "ordinal")?,
         written: columns::instant(row, "written_at")?,
         document: document_of(row, id, key)?,
-        author: columns::parsed(row, "author")?,
+        author: columns::parse_column(row, "author")?,
         created: columns::instant(row, "created_at")?,
         updated: columns::instant(row, "updated_at")?,
         shares,
@@ -260,13 +260,13 @@ async fn share_rows(connection: &mut Connection, ids: &[String]) -> Result<BTree
     let select = "SELECT record, party, ends_at, onward, purpose FROM share WHERE decision = 'shared' AND record IN ";
     let mut by_record = BTreeMap::<RecordId, Vec<Row>>::new();
     for row in select_in(connection, select, None, ids, "").await? {
-        by_record.entry(columns::parsed(&row, "record")?).or_default().push(row);
+        by_record.entry(columns::parse_column(&row, "record")?).or_default().push(row);
     }
     Ok(by_record)
 }
 
 fn shares(rows: &[Row], key: &RecordKey) -> Result<BTreeMap<MemberId, StoredShare>, StoreError> {
-    rows.iter().map(|row| Ok((columns::parsed(row, "party")?, codec::terms(row, || Ok(key))?))).collect()
+    rows.iter().map(|row| Ok((columns::parse_column(row, "party")?, codec::terms(row, || Ok(key))?))).collect()
 }
 
 pub(super) async fn key_of(
@@ -299,9 +299,9 @@ pub(crate) async fn current_views(
     .await?;
     let mut found = BTreeMap::new();
     for row in &rows {
-        let id: RecordId = columns::parsed(row, "id")?;
+        let id: RecordId = columns::parse_column(row, "id")?;
         let (key, views) = (columns::bytes(row, "seal_key")?, columns::bytes(row, VIEWS)?);
-        let views = open_views(sealer, id, columns::parsed(row, "version")?, &key, &views);
+        let views = open_views(sealer, id, columns::parse_column(row, "version")?, &key, &views);
         found.extend(sealer.unless_damaged(id, views)?.map(|views| (id, views)));
     }
     Ok(found)
@@ -343,9 +343,9 @@ pub(super) async fn versions(connection: &mut Connection, id: RecordId) -> Resul
             .await?;
     let read = |row: &Row| {
         Ok(VersionInfo {
-            version: columns::parsed(row, "version")?,
+            version: columns::parse_column(row, "version")?,
             ordinal: columns::count(row, "ordinal")?,
-            author: columns::parsed(row, "author")?,
+            author: columns::parse_column(row, "author")?,
             at: columns::instant(row, "at")?,
         })
     };

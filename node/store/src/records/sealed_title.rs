@@ -11,7 +11,7 @@ use crate::error::StoreError;
 pub(crate) const TITLE: &str = "title";
 
 /// What the column has. Only an opinion in its oldest form has two titles.
-pub(crate) fn searched(title: String, newest: &Title) -> String {
+pub(crate) fn search_text(title: String, newest: &Title) -> String {
     let newest = newest.to_string();
     if newest == title { title } else { format!("{title}\n{newest}") }
 }
@@ -24,7 +24,7 @@ pub(crate) async fn keep_own(
     id: RecordId,
     document: &Document,
 ) -> Result<(), StoreError> {
-    let sealed = key.seal(TITLE, searched(document.title(), &document.title_code()).as_bytes())?;
+    let sealed = key.seal(TITLE, search_text(document.title(), &document.title_code()).as_bytes())?;
     let update = query("UPDATE record SET title = $2 WHERE id = $1");
     update.bind(id.to_string()).bind(sealed).execute(connection).await.map(drop)
 }

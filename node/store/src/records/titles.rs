@@ -14,7 +14,7 @@ use crate::database::columns::{self, sql_int, sql_limit};
 use crate::database::sql::{Row, query};
 use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
-use crate::records::sealed_title::{TITLE, searched};
+use crate::records::sealed_title::{TITLE, search_text};
 use crate::records::{Records, StoredRecord};
 
 /// How many titles one statement reads.
@@ -104,7 +104,7 @@ impl Titles {
             let mut untitled = BTreeMap::new();
             for row in &rows {
                 below = row.get("position")?;
-                let id = columns::parsed(row, "id")?;
+                let id = columns::parse_column(row, "id")?;
                 match self.title_in(row) {
                     Some(title) if !may_want(id, &title) => continue,
                     Some(_) => {}
@@ -171,7 +171,7 @@ impl Titled for StoredRecord {
     }
 
     fn searched(&self) -> Option<String> {
-        Some(searched(self.document.title(), &self.document.title_code()))
+        Some(search_text(self.document.title(), &self.document.title_code()))
     }
 }
 
@@ -190,7 +190,7 @@ impl Titled for StoredCopy {
         let Change::Upsert(documents) = &self.item.change else { return None };
         let Some(read) = documents.iter().find(|it| it.view == ViewName::Read) else { return Some(String::new()) };
         let view: ReadView = columns::document(read.text.as_bytes(), TITLE).ok()?;
-        Some(searched(view.body.title(), &view.body.title_code()))
+        Some(search_text(view.body.title(), &view.body.title_code()))
     }
 }
 

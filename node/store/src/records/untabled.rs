@@ -91,9 +91,9 @@ fn select_of(group: &UntabledGroup) -> Builder {
 
 fn read_group(row: &Row) -> Result<UntabledGroup, StoreError> {
     Ok(UntabledGroup {
-        author: columns::parsed(row, "author")?,
+        author: columns::parse_column(row, "author")?,
         marking: markings::read(row)?,
-        state: columns::parsed(row, "state")?,
+        state: columns::parse_column(row, "state")?,
         count: usize::try_from(columns::count(row, "n")?).unwrap_or(usize::MAX),
         written: columns::instant(row, "oldest")?..=columns::instant(row, "newest")?,
         marking_id: row.get("marking")?,
@@ -101,5 +101,5 @@ fn read_group(row: &Row) -> Result<UntabledGroup, StoreError> {
 }
 
 fn read(row: &Row) -> Result<UntabledProposal, StoreError> {
-    Ok((columns::parsed(row, "id")?, columns::instant(row, "written_at")?))
+    Ok((columns::parse_column(row, "id")?, columns::instant(row, "written_at")?))
 }

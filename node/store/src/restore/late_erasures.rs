@@ -85,7 +85,7 @@ impl NationalStore {
         if !lines.is_empty() {
             erasures.append(lines.join("\n")).await?;
         }
-        let new = erasures.lines_after(taken_back::known(&mut database.read().await?).await?)?;
+        let new = erasures.lines_after(taken_back::applied_bytes(&mut database.read().await?).await?)?;
         let applied = database.write(move |connection| {
             Box::pin(async move {
                 repeated_erasures::apply(connection, &sealer, new, Some(restored)).await?;
@@ -103,8 +103,8 @@ impl NationalStore {
         let select = query(TO_DECIDE).bind(comity_system::now().as_micros());
         let rows = select.fetch_all(&mut self.eraser().database.read().await?).await?;
         let shares = rows.iter().map(|row| {
-            let record = columns::parsed(row, "record")?;
-            let party = columns::parsed(row, "party")?;
+            let record = columns::parse_column(row, "record")?;
+            let party = columns::parse_column(row, "party")?;
             Ok(ShareAfterLostTakeBack { record, party, at: columns::instant(row, "at")? })
         });
         shares.collect()

@@ -48,8 +48,8 @@ impl LostRecords {
         .await?;
         let mut found: Vec<LostRecord> = Vec::new();
         for row in &rows {
-            let record = columns::parsed(row, "record")?;
-            let party = columns::parsed(row, "party")?;
+            let record = columns::parse_column(row, "record")?;
+            let party = columns::parse_column(row, "party")?;
             match found.last_mut().filter(|last| last.record == record) {
                 Some(last) => last.parties.push(party),
                 None => {
@@ -76,7 +76,7 @@ impl LostRecords {
         )
         .fetch_all(&mut self.database.read().await?)
         .await?;
-        rows.iter().map(|row| Ok((columns::parsed(row, "party")?, columns::count(row, "n")?))).collect()
+        rows.iter().map(|row| Ok((columns::parse_column(row, "party")?, columns::count(row, "n")?))).collect()
     }
 
     /// How many lost records a party has that are not recalled.
@@ -104,14 +104,14 @@ impl LostRecords {
         .bind(sql_limit(limit))
         .fetch_all(&mut self.database.read().await?)
         .await?;
-        rows.iter().map(|row| columns::parsed(row, "record")).collect()
+        rows.iter().map(|row| columns::parse_column(row, "record")).collect()
     }
 }
 
 pub(crate) async fn parties(connection: &mut Connection, record: RecordId) -> Result<BTreeSet<MemberId>, StoreError> {
     let rows =
         query("SELECT party FROM lost_record WHERE record = $1").bind(record.to_string()).fetch_all(connection).await?;
-    rows.iter().map(|row| columns::parsed(row, "party")).collect()
+    rows.iter().map(|row| columns::parse_column(row, "party")).collect()
 }
 
 #[cfg(test)]

@@ -29,7 +29,7 @@ pub(crate) async fn note(
     version: Option<VersionId>,
 ) -> Result<(), StoreError> {
     let length = erasures.add_taken_back(record, version).await?;
-    set_known(connection, length).await
+    set_applied_bytes(connection, length).await
 }
 
 /// Appends the lines that changes of shares call for. This is the last step of their transaction.
@@ -42,17 +42,17 @@ pub(crate) async fn note_shares(
         return Ok(());
     }
     let length = erasures.add_shares(lines).await?;
-    set_known(connection, length).await
+    set_applied_bytes(connection, length).await
 }
 
 /// How many bytes of the file the database has taken into account.
-pub(crate) async fn known(connection: &mut Connection) -> Result<u64, StoreError> {
+pub(crate) async fn applied_bytes(connection: &mut Connection) -> Result<u64, StoreError> {
     let row = query("SELECT value FROM store_note WHERE name = $1").bind(KNOWN).fetch_optional(connection).await?;
     let known = row.map(|row| columns::text(&row, "value")).transpose()?;
     Ok(known.and_then(|known| known.parse().ok()).unwrap_or(0))
 }
 
-async fn set_known(connection: &mut Connection, length: u64) -> Result<(), StoreError> {
+async fn set_applied_bytes(connection: &mut Connection, length: u64) -> Result<(), StoreError> {
     crate::database::metadata::set(connection, KNOWN, length.to_string()).await
 }
 
@@ -75,9 +75,9 @@ pub(crate) async fn take_back_again(
                   FROM record r WHERE state <> 'withdrawn' AND recalled_at IS NULL AND id IN ";
     let mut count = 0;
     for row in select_in(connection, select, None, &keys, "").await? {
-        let record = columns::parsed(&row, "id")?;
+        let record = columns::parse_column(&row, "id")?;
         let (current, is_withdrawn) =
-            ((record, Some(columns::parsed(&row, "version")?)), since.contains(&(record, None)));
+            ((record, Some(columns::parse_column(&row, "version")?)), since.contains(&(record, None)));
         let written = columns::instant(&row, "written_at")?;
         let is_taken_back = is_withdrawn || since.contains(&current);
         count += usize::from(is_taken_back);
@@ -103,7 +103,7 @@ pub(crate) async fn take_back_again(
             shares::apply(connection, sealer, events).await?;
         }
     }
-    set_known(connection, *length).await?;
+    set_applied_bytes(connection, *length).await?;
     Ok(count)
 }
 

@@ -35,7 +35,7 @@ impl Expulsions {
                     let select = query("SELECT record FROM share WHERE party = $1 AND decision = 'shared'");
                     let rows = select.bind(party.as_str()).fetch_all(connection).await?;
                     let records: Vec<RecordId> =
-                        rows.iter().map(|row| columns::parsed(row, "record")).collect::<Result<_, _>>()?;
+                        rows.iter().map(|row| columns::parse_column(row, "record")).collect::<Result<_, _>>()?;
                     shares::apply_to_party(connection, &sealer, party, records, ShareEvent::Expelled).await?;
                     policies::unconfirm(connection, party).await?;
                 }

@@ -168,7 +168,7 @@ impl Outbox {
         .bind(sql_limit(limit))
         .fetch_all(&mut self.database.read().await?)
         .await?;
-        rows.iter().map(|row| columns::parsed(row, "record")).collect()
+        rows.iter().map(|row| columns::parse_column(row, "record")).collect()
     }
 
     /// The documents of the present versions of records.
@@ -386,8 +386,8 @@ impl Outbox {
         let rows = select.bind(record.to_string()).fetch_all(&mut self.database.read().await?).await?;
         let releases = rows.iter().map(|row| {
             Ok(Release {
-                party: columns::parsed(row, "party")?,
-                version: columns::parsed(row, "sent")?,
+                party: columns::parse_column(row, "party")?,
+                version: columns::parse_column(row, "sent")?,
                 view: columns::action(&columns::text(row, "seen")?, "level")?,
                 at: columns::instant(row, "first_at")?,
             })

@@ -88,7 +88,7 @@ pub(crate) async fn write(connection: &mut Connection, group: StoredGroup) -> Re
 
 fn read(row: &Row) -> Result<StoredGroup, StoreError> {
     Ok(StoredGroup {
-        name: columns::parsed(row, "name")?,
+        name: columns::parse_column(row, "name")?,
         members: codes(row, "members")?,
         policy_sha256: columns::digest_if_any(row, "policy_sha256")?,
         decided: codes(row, "decided")?,

@@ -93,7 +93,7 @@ impl Policies {
             .fetch_all(&mut self.database.read().await?)
             .await?
             .iter()
-            .map(|row| columns::parsed(row, "party"))
+            .map(|row| columns::parse_column(row, "party"))
             .collect()
     }
 
@@ -208,12 +208,12 @@ async fn insert(connection: &mut Connection, new: NewPolicy) -> Result<PolicyVer
 
 fn read(row: &Row) -> Result<PolicyVersion, StoreError> {
     Ok(PolicyVersion {
-        party: columns::parsed(row, "party")?,
+        party: columns::parse_column(row, "party")?,
         ordinal: columns::count(row, "ordinal")?,
         text: columns::text(row, "text")?,
         sha256: columns::digest(row, "sha256")?,
-        author: columns::parsed(row, "author")?,
-        approver: columns::parsed(row, "approver")?,
+        author: columns::parse_column(row, "author")?,
+        approver: columns::parse_column(row, "approver")?,
         at: columns::instant(row, "at")?,
     })
 }

@@ -85,7 +85,8 @@ pub(crate) async fn apply_to_record(
 ) -> Result<(), StoreError> {
     let found =
         query("SELECT party FROM share WHERE record = $1").bind(record.to_string()).fetch_all(connection).await?;
-    let parties: Vec<MemberId> = found.iter().map(|row| columns::parsed(row, "party")).collect::<Result<_, _>>()?;
+    let parties: Vec<MemberId> =
+        found.iter().map(|row| columns::parse_column(row, "party")).collect::<Result<_, _>>()?;
     let events = parties.into_iter().map(|party| ((record, party), event(party))).collect();
     let queued = apply(connection, sealer, events).await?.queued;
     let receivers = queue::ever_received(connection, record).await?.into_iter().map(|party| (record, party));

@@ -255,7 +255,7 @@ fn places(leaves: &[u8]) -> BTreeSet<u16> {
 }
 
 /// The first leaf after the last stored run.
-async fn indexed(connection: &mut Connection) -> Result<u64, StoreError> {
+async fn first_unindexed(connection: &mut Connection) -> Result<u64, StoreError> {
     let last = sql::query("SELECT stop FROM access_run ORDER BY first DESC LIMIT 1").fetch_optional(connection).await?;
     last.map_or(Ok(0), |row| columns::count(&row, "stop"))
 }
@@ -357,7 +357,7 @@ pub(super) async fn renew(connection: &mut Connection, stretch: Range<u64>) -> R
 pub(super) async fn resume(database: &Database, size: u64) -> Result<Run, AccessLogError> {
     loop {
         let connection = &mut database.read().await?;
-        let first = indexed(connection).await?;
+        let first = first_unindexed(connection).await?;
         if first > size {
             return Err(Tampering::BeyondLastLeaf.into());
         }

@@ -94,7 +94,7 @@ async fn read_all(
 ) -> Result<Vec<DeliveryCandidate>, StoreError> {
     let mut found = Vec::with_capacity(rows.len());
     for row in rows {
-        let record: RecordId = columns::parsed(row, "id")?;
+        let record: RecordId = columns::parse_column(row, "id")?;
         let marking = markings.get(connection, row.get("marking")?).await?;
         let mut share = None;
         if columns::text_if_any(row, "decision")?.as_deref() == Some(codec::SHARED) {
@@ -114,7 +114,7 @@ async fn read_all(
         found.push(DeliveryCandidate {
             record,
             ticket: columns::count(row, "ticket")?,
-            version: columns::parsed(row, "version")?,
+            version: columns::parse_column(row, "version")?,
             written: columns::instant(row, "written_at")?,
             marking,
             about: columns::parsed_if_any(row, "about")?,
@@ -142,7 +142,7 @@ pub(super) async fn exceptions(
         AND s.party = $1 AND s.record IN ";
     let mut found = BTreeMap::new();
     for row in select_in(connection, select, Some(party.as_str().into()), &keys, "").await? {
-        let record = columns::parsed(&row, "record")?;
+        let record = columns::parse_column(&row, "record")?;
         found.insert(record, table::share_row(&row, sealer, record)?);
     }
     Ok(found)
@@ -153,5 +153,5 @@ async fn links(connection: &mut Connection, record: RecordId) -> Result<Vec<Link
         .bind(record.to_string())
         .fetch_all(connection)
         .await?;
-    rows.iter().map(|row| columns::parsed(row, "target")).collect()
+    rows.iter().map(|row| columns::parse_column(row, "target")).collect()
 }

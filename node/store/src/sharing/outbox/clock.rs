@@ -24,7 +24,7 @@ impl Outbox {
         let mut parties = Vec::new();
         for row in &rows {
             if columns::instant(row, "decided_at")? > now {
-                parties.push(columns::parsed(row, "party")?);
+                parties.push(columns::parse_column(row, "party")?);
             }
         }
         for &party in &parties {

@@ -28,7 +28,8 @@ pub(crate) async fn note_held(
     let not_released: Vec<&HeldRecord> = held.iter().filter(|held| !released.contains_key(&held.record)).collect();
     let keys: Vec<String> = not_released.iter().map(|held| held.record.to_string()).collect();
     let rows = select_in(connection, "SELECT id FROM record WHERE id IN ", None, &keys, "").await?;
-    let known: BTreeSet<RecordId> = rows.iter().map(|row| columns::parsed(row, "id")).collect::<Result<_, _>>()?;
+    let known: BTreeSet<RecordId> =
+        rows.iter().map(|row| columns::parse_column(row, "id")).collect::<Result<_, _>>()?;
     let (known, lost): (Vec<&HeldRecord>, Vec<&HeldRecord>) =
         not_released.into_iter().partition(|h| known.contains(&h.record));
     let renumbered = note_earlier_release(connection, party, &known, asked_up_to, at).await?;
@@ -89,7 +90,7 @@ async fn last_releases(
     .await?;
     let read = |row: &Row| {
         let (number, unsure) = (columns::count(row, "number")?, columns::count(row, "unsure")? > 0);
-        Ok((columns::parsed(row, "record")?, LastRelease { number, unsure, at: row.get("at")? }))
+        Ok((columns::parse_column(row, "record")?, LastRelease { number, unsure, at: row.get("at")? }))
     };
     rows.iter().map(read).collect()
 }

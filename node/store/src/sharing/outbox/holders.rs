@@ -76,7 +76,7 @@ impl Outbox {
         let mut connection = self.database.read().await?;
         let mut histories = BTreeMap::<(RecordId, MemberId), History>::new();
         for row in select_in(&mut connection, ITEMS, Some(party.into()), &keys, " ORDER BY i.number").await? {
-            let key = (columns::parsed(&row, "record")?, columns::parsed(&row, "party")?);
+            let key = (columns::parse_column(&row, "record")?, columns::parse_column(&row, "party")?);
             histories.entry(key).or_default().add(&row)?;
         }
         let mut copies = Vec::new();
@@ -124,7 +124,9 @@ impl History {
         let remains = matches!(self.answer, Some(Answer::Retained | Answer::CannotComply));
         let is_stored = columns::count(row, "refused")? == 0 && (remains || !is_unreported);
         let copy = match columns::text_if_any(row, "level")? {
-            Some(level) if is_stored => Some((columns::parsed(row, "version")?, columns::action(&level, "level")?)),
+            Some(level) if is_stored => {
+                Some((columns::parse_column(row, "version")?, columns::action(&level, "level")?))
+            }
             _ => None,
         };
         let is_retraction = columns::text_if_any(row, "sent_level")?.is_none();

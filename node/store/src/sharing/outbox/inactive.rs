@@ -32,7 +32,7 @@ impl Outbox {
     pub async fn to_retract(&self, party: MemberId, limit: usize) -> Result<Vec<RecordId>, StoreError> {
         let select = query(DUE).bind(party.as_str()).bind(sql_limit(limit));
         let rows = select.fetch_all(&mut self.database.read().await?).await?;
-        rows.iter().map(|row| columns::parsed(row, "record")).collect()
+        rows.iter().map(|row| columns::parse_column(row, "record")).collect()
     }
 
     /// Numbers retractions for a party that is not active.

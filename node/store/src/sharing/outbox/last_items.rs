@@ -53,14 +53,14 @@ impl Outbox {
         let keys = Vec::from_iter(records.iter().map(RecordId::to_string));
         let mut connection = self.database.read().await?;
         let rows = select_in(&mut connection, LAST_ITEMS, Some(party.as_str().into()), &keys, "").await?;
-        rows.iter().map(|row| Ok((columns::parsed(row, "record")?, last_item(row)?))).collect()
+        rows.iter().map(|row| Ok((columns::parse_column(row, "record")?, last_item(row)?))).collect()
     }
 }
 
 fn last_item(row: &Row) -> Result<LastItem, StoreError> {
     Ok(LastItem {
         number: columns::count(row, "number")?,
-        version: columns::parsed(row, "version")?,
+        version: columns::parse_column(row, "version")?,
         level: columns::action(&columns::text(row, "level")?, "level")?,
         shown: columns::digest_if_any(row, "shown")?,
         until: columns::instant_if_any(row, "ends_at")?,

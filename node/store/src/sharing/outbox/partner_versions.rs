@@ -20,7 +20,7 @@ impl Outbox {
         let rows = query("SELECT party, document_version FROM partner_version")
             .fetch_all(&mut self.database.read().await?)
             .await?;
-        rows.iter().map(|row| Ok((columns::parsed(row, "party")?, columns::document_version(row)?))).collect()
+        rows.iter().map(|row| Ok((columns::parse_column(row, "party")?, columns::document_version(row)?))).collect()
     }
 
     /// Stores a partner's version, and queues the records whose release it may change, in one transaction.
@@ -55,6 +55,7 @@ async fn set(connection: &mut Connection, party: MemberId, version: DocumentVers
     .bind(i64::from(before.min(version).get()))
     .fetch_all(&mut *connection)
     .await?;
-    let records: Vec<RecordId> = rows.iter().map(|row| columns::parsed(row, "record")).collect::<Result<_, _>>()?;
+    let records: Vec<RecordId> =
+        rows.iter().map(|row| columns::parse_column(row, "record")).collect::<Result<_, _>>()?;
     queue::enqueue_all(connection, party, records).await
 }

@@ -129,7 +129,7 @@ pub(super) async fn enqueue_released_pointing_to(
 async fn enqueue_found(connection: &mut Connection, party: MemberId, rows: &[Row]) -> Result<usize, StoreError> {
     // A record that points to several of them is queued once.
     let pointing: BTreeSet<RecordId> =
-        rows.iter().map(|row| columns::parsed(row, "record")).collect::<Result<_, _>>()?;
+        rows.iter().map(|row| columns::parse_column(row, "record")).collect::<Result<_, _>>()?;
     let count = pointing.len();
     enqueue_all(connection, party, pointing).await?;
     Ok(count)
@@ -170,7 +170,7 @@ pub(crate) async fn ever_received(
         .bind(record.to_string())
         .fetch_all(connection)
         .await?;
-    rows.iter().map(|row| columns::parsed(row, "party")).collect()
+    rows.iter().map(|row| columns::parse_column(row, "party")).collect()
 }
 
 pub(super) async fn last_ticket(connection: &mut Connection, party: MemberId) -> Result<u64, StoreError> {

@@ -183,7 +183,7 @@ async fn still_valid(
     .await?;
     let mut valid = BTreeSet::new();
     for row in &queued {
-        let record = columns::parsed(row, "record")?;
+        let record = columns::parse_column(row, "record")?;
         if tickets.get(&record) == Some(&columns::count(row, "ticket")?) {
             valid.insert(record);
         }
@@ -205,7 +205,7 @@ pub(crate) async fn ever_released(
         "",
     )
     .await?;
-    rows.iter().map(|row| columns::parsed(row, "record")).collect()
+    rows.iter().map(|row| columns::parse_column(row, "record")).collect()
 }
 
 /// The last change for each of the records that has one.
@@ -232,14 +232,14 @@ async fn last_released(
             (1.., _) => Holds::Unsure,
             (0, None) => Holds::Nothing,
             (0, Some(level)) => Holds::Exactly(
-                columns::parsed(row, "version")?,
+                columns::parse_column(row, "version")?,
                 columns::action(&level, "level")?,
                 columns::digest_if_any(row, "shown")?,
             ),
         };
         let last =
             Last { holds, number: columns::count(row, "number")?, ends: columns::instant_if_any(row, "ends_at")? };
-        Ok((columns::parsed(row, "record")?, last))
+        Ok((columns::parse_column(row, "record")?, last))
     };
     rows.iter().map(read).collect()
 }
@@ -294,13 +294,13 @@ fn numbered(row: &Row) -> Result<NumberedChange, StoreError> {
     let change = match columns::text_if_any(row, "level")? {
         None => ReleasedChange::Retract,
         Some(level) => ReleasedChange::Upsert {
-            version: columns::parsed(row, "version")?,
+            version: columns::parse_column(row, "version")?,
             level: columns::action(&level, "level")?,
             shown: columns::digest_if_any(row, "shown")?,
         },
     };
     let superseded = columns::count(row, "latest")? > number;
-    Ok(NumberedChange { number, record: columns::parsed(row, "record")?, change, superseded })
+    Ok(NumberedChange { number, record: columns::parse_column(row, "record")?, change, superseded })
 }
 
 pub(super) async fn rewrite_as_retraction(

@@ -72,7 +72,10 @@ async fn stored_versions(
     let select = "SELECT record, version FROM record_version WHERE record IN ";
     let mut versions = BTreeMap::<RecordId, BTreeSet<VersionId>>::new();
     for row in select_in(connection, select, None, &keys, "").await? {
-        versions.entry(columns::parsed(&row, "record")?).or_default().insert(columns::parsed(&row, "version")?);
+        versions
+            .entry(columns::parse_column(&row, "record")?)
+            .or_default()
+            .insert(columns::parse_column(&row, "version")?);
     }
     Ok(versions)
 }

@@ -69,7 +69,7 @@ impl Outbox {
         let mut found = BTreeSet::new();
         for row in select_in(&mut connection, select, Some(party.as_str().into()), &keys, "").await? {
             if columns::instant(&row, "at")? <= at {
-                found.insert(columns::parsed(&row, "record")?);
+                found.insert(columns::parse_column(&row, "record")?);
             }
         }
         Ok(found)
@@ -108,7 +108,7 @@ impl Outbox {
             .await?;
         let mut withheld: Vec<(RecordId, Vec<MemberId>)> = Vec::new();
         for row in &rows {
-            let record = columns::parsed(row, "record")?;
+            let record = columns::parse_column(row, "record")?;
             let party: Option<MemberId> = columns::parsed_if_any(row, "party")?;
             match withheld.last_mut().filter(|(last, _)| *last == record) {
                 Some((_, parties)) => parties.extend(party),
@@ -122,7 +122,7 @@ impl Outbox {
     #[boxed]
     pub async fn withheld_counts(&self, hidden: &HiddenMarkings) -> Result<BTreeMap<MemberId, u64>, StoreError> {
         let rows = query(COUNTS).bind(hidden.to_sql()).fetch_all(&mut self.database.read().await?).await?;
-        rows.iter().map(|row| Ok((columns::parsed(row, "party")?, columns::count(row, "n")?))).collect()
+        rows.iter().map(|row| Ok((columns::parse_column(row, "party")?, columns::count(row, "n")?))).collect()
     }
 }
 
@@ -159,7 +159,8 @@ pub(super) async fn pause_after_restore(
         return Ok(());
     }
     let rows = query(unreleased!()).bind(party.as_str()).bind(sql_int(released_up_to)).fetch_all(connection).await?;
-    let records: Vec<RecordId> = rows.iter().map(|row| columns::parsed(row, "record")).collect::<Result<_, _>>()?;
+    let records: Vec<RecordId> =
+        rows.iter().map(|row| columns::parse_column(row, "record")).collect::<Result<_, _>>()?;
     shares::apply_to_party(connection, sealer, party, records, ShareEvent::Restored { at: restored.at }).await.map(drop)
 }
 

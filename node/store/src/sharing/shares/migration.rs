@@ -152,7 +152,8 @@ fn with_fact(mut row: ShareRow, fact: Fact) -> ShareRow {
 async fn finish(connection: &mut Connection, sealer: &Sealer) -> Result<(), StoreError> {
     let select = "SELECT g.id FROM share s JOIN record g ON g.id = s.onward WHERE LENGTH(g.seal_key) = 0";
     let found = query(select).fetch_all(connection).await?;
-    let grants: BTreeSet<RecordId> = found.iter().map(|row| columns::parsed(row, "id")).collect::<Result<_, _>>()?;
+    let grants: BTreeSet<RecordId> =
+        found.iter().map(|row| columns::parse_column(row, "id")).collect::<Result<_, _>>()?;
     end_erased_grants(connection, sealer, &Vec::from_iter(grants), comity_system::now()).await?;
     query("DELETE FROM store_note WHERE name = $1").bind(IS_DUE).execute(connection).await.map(drop)
 }

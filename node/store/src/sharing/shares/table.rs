@@ -54,9 +54,9 @@ impl Rows {
         let only_party = parties.first().filter(|_| parties.len() == 1).map_or("", MemberId::as_str);
         let mut rows = Self::default();
         for row in select_in(connection, SELECT, Some(only_party.into()), &keys, "").await? {
-            let record = columns::parsed(&row, "id")?;
+            let record = columns::parse_column(&row, "id")?;
             let facts = RecordFacts {
-                version: columns::parsed(&row, "version")?,
+                version: columns::parse_column(&row, "version")?,
                 is_withdrawn: columns::text(&row, "state")? == "withdrawn"
                     || row.get::<Option<i64>>("recalled_at")?.is_some(),
                 is_replaced: row.get::<i64>("in_doubt")? == 1,
@@ -128,7 +128,7 @@ impl Rows {
 
 /// The record and the party of a selected row.
 pub(crate) fn pair_of(row: &Row) -> Result<Pair, StoreError> {
-    Ok((columns::parsed(row, "record")?, columns::parsed(row, "party")?))
+    Ok((columns::parse_column(row, "record")?, columns::parse_column(row, "party")?))
 }
 
 /// Reads a selected row that has all columns of `share`, and its record's `seal_key`.
