@@ -8,7 +8,7 @@ use comity_core::values::canonical::Hex32;
 
 /// The bytes of the bundle in a file, whatever its name.
 pub(crate) fn open(path: &Path) -> io::Result<Box<dyn Read>> {
-    Ok(comity_system::gzip::unpacked(File::open(path)?)?)
+    Ok(comity_system::gzip::decompressing_reader(File::open(path)?)?)
 }
 
 /// The SHA-256 of a file as it is stored, by which the access log names an archive.

@@ -15,7 +15,7 @@ pub fn is_gzip(start: &[u8]) -> bool {
 }
 
 /// The contents of a file, unpacked if it is compressed.
-pub fn unpacked(file: impl Read + 'static) -> io::Result<Box<dyn BufRead>> {
+pub fn decompressing_reader(file: impl Read + 'static) -> io::Result<Box<dyn BufRead>> {
     let mut file = BufReader::with_capacity(BUFFER_BYTES, file);
     Ok(match is_gzip(file.fill_buf()?) {
         true => Box::new(BufReader::with_capacity(BUFFER_BYTES, MultiGzDecoder::new(file))),
@@ -25,7 +25,7 @@ pub fn unpacked(file: impl Read + 'static) -> io::Result<Box<dyn BufRead>> {
 
 /// The unpacked JSON of a file, in UTF-8. Its first byte says whether it has a byte order mark.
 pub fn text_of(file: impl Read + 'static) -> io::Result<Box<dyn BufRead>> {
-    let mut file = unpacked(file)?;
+    let mut file = decompressing_reader(file)?;
     Ok(match file.fill_buf()? {
         [0xef, 0xbb, 0xbf, ..] => {
             file.consume(3);

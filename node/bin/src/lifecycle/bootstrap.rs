@@ -10,7 +10,7 @@ use comity_consensus::Consensus;
 use comity_core::list::export::{self, ListExport, ReplayedList, TemporaryFile, UnprovenExport};
 use comity_core::members::genesis::Genesis;
 use comity_core::values::canonical;
-use comity_system::gzip::unpacked;
+use comity_system::gzip::decompressing_reader;
 use comity_system::known_lists::{compared_file, known_beside};
 use serde::{Deserialize, Serialize};
 
@@ -95,7 +95,7 @@ impl Bootstrap {
         })?;
         let replay = |file: File, known: &export::KnownVoterRule| {
             Ok::<_, StartError>(ListExport::replay_from(
-                &mut unpacked(file).map_err(unreadable)?,
+                &mut decompressing_reader(file).map_err(unreadable)?,
                 genesis,
                 known,
                 &temporary_file,

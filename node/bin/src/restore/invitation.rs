@@ -9,7 +9,7 @@ use comity_core::MemberId;
 use comity_core::list::export::{InvitationHeader, KnownVoterRule, ListExport, TemporaryFile};
 use comity_core::members::genesis::Genesis;
 use comity_core::signatures::dsse::PublicKey;
-use comity_system::gzip::unpacked;
+use comity_system::gzip::decompressing_reader;
 
 use super::error::{RestoreError, at};
 use crate::backup::manifest::Manifest;
@@ -17,7 +17,7 @@ use crate::backup::manifest::Manifest;
 /// Checks that one of the member's nodes in this federation signed the backup. The setup then compares the federation with the name that
 /// the person gives, and checks that known voters cosigned the invitation. Returns the number of the member's present node.
 pub(super) fn ensure_signed_by(member: MemberId, manifest: &Manifest, path: &Path) -> Result<u32, RestoreError> {
-    let open = || File::open(path).and_then(unpacked).map_err(at(path));
+    let open = || File::open(path).and_then(decompressing_reader).map_err(at(path));
     let invalid =
         |problem: &dyn ToString| RestoreError::Invitation { path: path.to_owned(), problem: problem.to_string() };
     let header = InvitationHeader::read(&mut open()?).map_err(|error| invalid(&error))?;
