@@ -21,7 +21,7 @@ use comity_core::values::edtf::{DateRange, PartialDate};
 
 use self::columns::Columns;
 use self::shared_number::Alone;
-use crate::dates::{self, DayOrder, Evidence};
+use crate::dates::{self, DayOrder, DayOrderClues};
 use crate::element::{non_blank, non_placeholder};
 use crate::error::ImportError;
 use crate::hints::Hints;
@@ -245,15 +245,15 @@ struct Orders {
 
 fn orders(subjects: &[Entry], columns: &Columns, hints: &Hints) -> Result<Orders, String> {
     let of = |name| {
-        let mut evidence = Evidence::default();
+        let mut evidence = DayOrderClues::default();
         let rows = subjects.iter().flat_map(|entry| &entry.rows);
         rows.filter_map(|row| columns.text(row, name)).for_each(|text| evidence.add(text));
         evidence
     };
     let (births, controls) = (of(BIRTH_DATE), of(CONTROL_DATE));
-    let order = |column: &Evidence, other| hints.day_order.map_or_else(|| column.order(other, OWN_ORDER), Ok);
+    let order = |column: &DayOrderClues, other| hints.day_order.map_or_else(|| column.order(other, OWN_ORDER), Ok);
     // The authority typed dates of birth in its own order. They do not show the order of dates that a spreadsheet turned into texts.
-    let nothing = Evidence::default();
+    let nothing = DayOrderClues::default();
     let saved = if births.shows_month_first() { &births } else { &nothing };
     Ok(Orders { birth_date: order(&births, &controls).unwrap_or_default(), control_date: order(&controls, saved)? })
 }

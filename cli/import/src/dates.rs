@@ -12,7 +12,7 @@ mod saved;
 mod typed;
 
 pub(crate) use self::claim::{approximate, day_first, is_circa, of_parts, parse, strip_circa, with_remark};
-pub(crate) use self::day_order::Evidence;
+pub(crate) use self::day_order::DayOrderClues;
 pub use self::day_order::{DayOrder, UnknownDayOrder};
 pub(crate) use self::months::{any_month, month};
 pub(crate) use self::numbers::{is_serial, of_serial};

@@ -16,7 +16,7 @@ use comity_core::values::edtf::DateRange;
 pub use self::converted::{is_converted, is_formula_error, looks_like_date};
 pub use self::part::GridRow;
 use self::part::Part;
-use crate::dates::{self, DayOrder, Evidence};
+use crate::dates::{self, DayOrder, DayOrderClues};
 use crate::error::ImportError;
 use crate::hints::Hints;
 use crate::input::{Input, Progress};
@@ -113,15 +113,15 @@ impl Grid {
     /// Which number of `07/02/1961` is the day in a column, from 0. `None` if neither the hints nor the file show it.
     pub fn day_order(&self, column: usize, hints: &Hints) -> Option<DayOrder> {
         hints.day_order.or_else(|| {
-            let mut whole = Evidence::default();
+            let mut whole = DayOrderClues::default();
             let cells = self.rows.iter().flat_map(|row| &row.cells);
-            cells.filter(|cell| Evidence::is_any(cell)).for_each(|cell| whole.add(cell));
+            cells.filter(|cell| DayOrderClues::is_any(cell)).for_each(|cell| whole.add(cell));
             self.evidence(column).order(&whole, None).ok()
         })
     }
 
-    pub(crate) fn evidence(&self, column: usize) -> Evidence {
-        let mut evidence = Evidence::default();
+    pub(crate) fn evidence(&self, column: usize) -> DayOrderClues {
+        let mut evidence = DayOrderClues::default();
         let cells = self.rows.iter().filter_map(|row| row.cells.get(column));
         cells.flat_map(|cell| cell.split([';', '\n'])).for_each(|date| evidence.add(date));
         evidence

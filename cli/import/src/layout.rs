@@ -6,7 +6,7 @@ use std::collections::{BTreeSet, HashMap};
 
 use comity_core::values::edtf::PartialDate;
 
-use crate::dates::{self, DayOrder, Evidence};
+use crate::dates::{self, DayOrder, DayOrderClues};
 use crate::element::non_blank;
 use crate::error::ImportError;
 use crate::hints::Hints;
@@ -107,8 +107,8 @@ impl Layout {
 
         let is_from_1904 = input.is_from_1904();
         let mut rows = Rows::open(input, separator).with_columns(columns.len());
-        let mut whole = Evidence::default();
-        let mut by_column: HashMap<usize, Evidence> = HashMap::new();
+        let mut whole = DayOrderClues::default();
+        let mut by_column: HashMap<usize, DayOrderClues> = HashMap::new();
         let (mut read, mut short, mut cut_at) = (0, 0, None);
         while rows.advance()? {
             read += 1;
@@ -126,7 +126,7 @@ impl Layout {
                     && cell.is_ascii()
                     && let Ok(text) = std::str::from_utf8(cell)
                 {
-                    if Evidence::is_any(text) {
+                    if DayOrderClues::is_any(text) {
                         whole.add(text);
                     }
                     if holds_dates.get(at).is_some_and(|holds| *holds) {
@@ -135,13 +135,13 @@ impl Layout {
                 }
             }
         }
-        let order = |evidence: &Evidence| match hints.day_order {
+        let order = |evidence: &DayOrderClues| match hints.day_order {
             Some(order) => Ok(order),
             None => {
                 evidence.order(&whole, expected.order).map_err(|problem| rows.unclear_at(1, problem, DayOrder::OPTIONS))
             }
         };
-        if let Some(problem) = by_column.values().find_map(Evidence::swapped_order_problem) {
+        if let Some(problem) = by_column.values().find_map(DayOrderClues::swapped_order_problem) {
             return Err(rows.malformed_at(1, problem));
         }
         // A column with only other forms, such as serial numbers, also gets an order. It does not matter which.
@@ -213,8 +213,8 @@ pub(crate) fn columns_in(start: &[u8]) -> Option<Vec<String>> {
     let rows = SEPARATORS.into_iter().flat_map(|separator| first_rows(start, separator));
     // The header has more cells than the titles above it.
     let filled = |row: &Vec<String>| row.iter().filter(|cell| !cell.is_empty()).count();
-    let widest = rows.reduce(|widest, row| if non_blank(&row) > non_blank(&widest) { row } else { widest })?;
-    (non_blank(&widest) > 1).then(|| widest.into_iter().filter(|cell| !cell.is_empty()).collect())
+    let widest = rows.reduce(|widest, row| if filled(&row) > filled(&widest) { row } else { widest })?;
+    (filled(&widest) > 1).then(|| widest.into_iter().filter(|cell| !cell.is_empty()).collect())
 }
 
 /// Finds the header, which is the first row with these columns. Returns the separator, the number of rows up to and including the header,

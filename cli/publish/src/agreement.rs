@@ -2,7 +2,7 @@
 
 use comity_core::MemberId;
 use comity_core::list::export::PublicEntry;
-use comity_core::list::{Authority, Decided, PublishedEvent};
+use comity_core::list::{AdoptedBallot, DecidedBy, PublishedEvent};
 
 use crate::proven::ListedEntryState;
 
@@ -26,13 +26,13 @@ pub(crate) struct Others {
 impl Others {
     pub(crate) fn of(entry: &PublicEntry) -> Self {
         let listing = entry.history.iter().find_map(|(_, publication)| match (&publication.event, &publication.by) {
-            (PublishedEvent::Listed { .. }, Authority::Ballot(decided)) => Some(decided),
+            (PublishedEvent::Listed { .. }, DecidedBy::Ballot(decided)) => Some(decided),
             _ => None,
         });
         listing.map(|decided| Self::in_ballot(decided)).unwrap_or_default()
     }
 
-    fn in_ballot(decided: &Decided) -> Self {
+    fn in_ballot(decided: &AdoptedBallot) -> Self {
         let is_named =
             |member: &MemberId| decided.consents.iter().chain(&decided.silent).any(|it| it.member == *member);
         let others = decided.electorate.iter().copied().filter(|member| !is_named(member));

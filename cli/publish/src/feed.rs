@@ -2,7 +2,7 @@
 
 use std::io::{self, Write};
 
-use comity_core::list::{Authority, EntryId, Publication, PublishedEvent};
+use comity_core::list::{DecidedBy, EntryId, Publication, PublishedEvent};
 
 use crate::proven::ProvenList;
 use crate::xml::Elements;
@@ -38,8 +38,8 @@ fn title(proven: &ProvenList, leaf: u64, publication: &Publication) -> Option<St
         None => id.to_string(),
     };
     let member = match &publication.by {
-        Authority::Member(consent) => consent.member.as_str(),
-        Authority::Ballot(_) => "the members",
+        DecidedBy::Member(consent) => consent.member.as_str(),
+        DecidedBy::Ballot(_) => "the members",
     };
     Some(match &publication.event {
         PublishedEvent::Listed { entry } => format!("{} was listed", named(entry)),

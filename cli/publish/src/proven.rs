@@ -8,7 +8,7 @@ use comity_core::list::consolidated_text::{ConsolidatedText, FollowedText};
 use comity_core::list::export::{
     CheckedBefore, KnownVoterRule, ListExport, PublicEntry, PublishedStatus, UnprovenExport, VerifiedList,
 };
-use comity_core::list::{Authority, EntryId, EntryTexts, Measure, Publication, PublishedEvent, Statement};
+use comity_core::list::{DecidedBy, EntryId, EntryTexts, Measure, Publication, PublishedEvent, Statement};
 use comity_core::members::contact::Contact;
 use comity_core::members::genesis::Genesis;
 use comity_core::records::proposal::PublicPart;
@@ -336,12 +336,12 @@ impl ProvenList {
         for (leaf, publication) in changes(entry, size) {
             match &publication.event {
                 PublishedEvent::MeasureAttached { measure, .. } => {
-                    if let Authority::Member(consent) = &publication.by {
+                    if let DecidedBy::Member(consent) = &publication.by {
                         measures.push((consent.member, measure, None));
                     }
                 }
                 PublishedEvent::MeasureEnded { measure: ended, ended: on, .. } => {
-                    let Authority::Member(consent) = &publication.by else { continue };
+                    let DecidedBy::Member(consent) = &publication.by else { continue };
                     let is_it = |(whose, measure, end): &&mut MemberMeasure<'_>| {
                         *whose == consent.member && measure.id == *ended && end.is_none()
                     };
@@ -361,7 +361,7 @@ impl ProvenList {
     /// The measure that edition 10 calls the replacement of one that this leaf ends: the newest of the same member on
     /// the same entry that is in force then, has no end of its own yet, and imposes all that the ended one did.
     pub(crate) fn replacement(&self, leaf: u64, publication: &Publication) -> Option<&Measure> {
-        let Publication { event, by: Authority::Member(by), list_time } = publication else { return None };
+        let Publication { event, by: DecidedBy::Member(by), list_time } = publication else { return None };
         let PublishedEvent::MeasureEnded { entry, measure, ended: last_day } = event else { return None };
         if self.edition != Edition::Tenth {
             return None;

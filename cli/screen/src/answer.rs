@@ -17,7 +17,7 @@ use crate::cell::{ColumnName, FurtherCell, RowCell, RowKind};
 use crate::customer_field::CustomerField;
 use crate::decision::Decision;
 use crate::lists::Entry;
-use crate::party::{Party, Role};
+use crate::party::{Role, ScreenedParty};
 
 #[derive(Debug, Serialize)]
 pub struct Answer<'a> {
@@ -69,7 +69,7 @@ pub struct Answer<'a> {
     #[serde(skip)]
     pub(crate) rest: Vec<RowCell>,
     #[serde(skip)]
-    pub(crate) parties: Vec<Party>,
+    pub(crate) parties: Vec<ScreenedParty>,
     #[serde(skip)]
     pub(crate) cells: Vec<FurtherCell>,
     #[serde(skip)]
@@ -94,7 +94,7 @@ impl Answer<'_> {
     }
 
     /// The party of a hit, if it has an account.
-    pub(crate) fn party_with_account(&self, hit: &ListHit<'_>) -> Option<&Party> {
+    pub(crate) fn party_with_account(&self, hit: &ListHit<'_>) -> Option<&ScreenedParty> {
         self.parties.get(hit.party.position).filter(|party| !party.accounts.is_empty())
     }
 

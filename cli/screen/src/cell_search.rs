@@ -7,7 +7,7 @@ use comity_core::subjects::subject::{CountryCode, SubjectKind};
 use comity_names::{Customer, Finding, Hit, Reason, Screener, TEXT_MAX_CHARS};
 
 use crate::cell::{CellTextStatus, FurtherCell};
-use crate::party::{Party, Role};
+use crate::party::{Role, ScreenedParty};
 
 /// How many texts without a hit are remembered, and how long each may be.
 const CLEAR_TEXTS_MAX: usize = 100_000;
@@ -56,7 +56,7 @@ impl PartyFindings {
 
     /// INVARIANT: a cell's hit is dropped only for a party's hit on the same subject, whose dismissal covers that cell.
     /// So neither a party's date of birth nor its account clears a cell, which may mean a relative or the payer.
-    fn is_new(&self, hit: &Hit, cell: &FurtherCell, parties: &[Party]) -> bool {
+    fn is_new(&self, hit: &Hit, cell: &FurtherCell, parties: &[ScreenedParty]) -> bool {
         let covers_cell = |known: &&PartyHit| {
             let has_account = parties.get(known.party).is_some_and(|party| !party.accounts.is_empty());
             known.subject == hit.subject && !cell.varies && (cell.party == Some(known.party) || !has_account)
@@ -68,7 +68,7 @@ impl PartyFindings {
         }
         let named = hit_parties().filter(|party| party.role != Role::Text);
         let has_new_name =
-            hit.name.is_some() && !named.flat_map(Party::names).any(|name| hit.repeats(&cell.text, name));
+            hit.name.is_some() && !named.flat_map(ScreenedParty::names).any(|name| hit.repeats(&cell.text, name));
         let is_known = |number: &Reason| covering().any(|known| known.numbers.contains(number));
         let says_more = has_new_name || !numbers(hit).all(is_known);
         let text = without_spaces(&cell.text);
@@ -92,7 +92,7 @@ impl CellSearch {
     pub(crate) fn hits(
         &self,
         screener: &Screener,
-        (parties, cells): (&[Party], &[FurtherCell]),
+        (parties, cells): (&[ScreenedParty], &[FurtherCell]),
         mut known: PartyFindings,
         min_score: u8,
     ) -> Vec<(usize, Hit)> {
@@ -124,7 +124,7 @@ impl CellSearch {
         }
         let as_name = |kind| Customer { name: cell.text.clone(), kind: Some(kind), ..Customer::default() };
         let as_texts = || -> Vec<Hit> {
-            let texts = pieces(&cell.text).into_iter().map(|piece| Party::text(piece.to_owned()).customer);
+            let texts = pieces(&cell.text).into_iter().map(|piece| ScreenedParty::text(piece.to_owned()).customer);
             texts.flat_map(|text| screen(screener, &text, min_score).hits).collect()
         };
         let hits = match cell.reading {
@@ -160,11 +160,11 @@ impl CellSearch {
 
 /// The ships in a cell that may have one, as if `M/V` stood before its text.
 fn ships(screener: &Screener, text: &str, min_score: u8) -> Vec<Hit> {
-    let mut hits = screener.screen(&Party::text(format!("M/V {text}")).customer, min_score).hits;
+    let mut hits = screener.screen(&ScreenedParty::text(format!("M/V {text}")).customer, min_score).hits;
     // One cell can name a feeder and an ocean vessel.
     let parted = SHIP_SEPARATORS.iter().fold(text.to_owned(), |text, separator| text.replace(separator, "\n"));
     for part in parted.lines().map(str::trim).filter(|part| !part.is_empty() && *part != text).take(SHIPS_MAX) {
-        hits.extend(screener.screen(&Party::text(format!("M/V {part}")).customer, min_score).hits);
+        hits.extend(screener.screen(&ScreenedParty::text(format!("M/V {part}")).customer, min_score).hits);
     }
     // A name can run into the number of its voyage: the letters of `TERN I V.012W` are read as one word.
     for (end, _) in text.match_indices([' ', '/']).take(SHIP_WORDS_MAX) {

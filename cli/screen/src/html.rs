@@ -14,7 +14,7 @@ use crate::answer::{AlertStatus, Answer, ListHit};
 use crate::customers::FileSummary;
 use crate::lists::{Entry, ListInfo};
 use crate::outcome::{Heading, Outcome, OutcomeKind};
-use crate::party::Party;
+use crate::party::ScreenedParty;
 use crate::receipt::WrittenReceipt;
 use crate::screening::Screening;
 use crate::tally::Tally;
@@ -151,7 +151,7 @@ impl HitSection<'_> {
     }
 
     fn comparisons(&self) -> Vec<Comparison> {
-        let cell = self.answer.cell_of(self.hit).map(|cell| Party::text(cell.text.clone()));
+        let cell = self.answer.cell_of(self.hit).map(|cell| ScreenedParty::text(cell.text.clone()));
         let Some(party) = self.answer.parties.get(self.hit.party.position).or(cell.as_ref()) else { return Vec::new() };
         let (customer, listed, primary) = (&party.customer, self.hit.subject, &self.hit.entry.primary_name);
         let matched = self.hit.matched_name.as_ref().unwrap_or(primary);

@@ -12,7 +12,7 @@ use sha2::Sha256;
 use crate::alert::Alert;
 use crate::answer::{Answer, UncheckedReason};
 use crate::cell::{CellTextStatus, FurtherCell, RowKind};
-use crate::party::{Party, Role};
+use crate::party::{Role, ScreenedParty};
 
 const PREFIX: &str = "comity-screening-key-";
 
@@ -62,7 +62,7 @@ impl ReceiptKey {
             let cells = cells(answer).filter(|_| id.is_none()).map(|cell| &cell.text);
             return self.hash("row", &(&answer.sheet, id, Vec::from_iter(cells)));
         }
-        let mut parties = answer.parties.iter().map(|Party { role, customer, .. }| {
+        let mut parties = answer.parties.iter().map(|ScreenedParty { role, customer, .. }| {
             let Customer { name, aliases, kind, birth_dates, countries, identifiers, .. } = customer;
             (role, name, aliases, kind, birth_dates, countries, identifiers)
         });
@@ -92,7 +92,7 @@ impl ReceiptKey {
                 subject.identifiers.retain(|it| it.scheme.as_deref() != Some(NOTED_SCHEME));
             }
             let listed = (&entry.list, &entry.record, entry.former, entry.other_text, subject);
-            if let Some(Party { customer, accounts, .. }) = answer.party_with_account(hit) {
+            if let Some(ScreenedParty { customer, accounts, .. }) = answer.party_with_account(hit) {
                 let Customer { name, aliases, kind, birth_dates, countries, identifiers, .. } = customer;
                 let whole_party = (name, aliases, kind, birth_dates, countries, identifiers);
                 return Alert::of(

@@ -39,14 +39,14 @@ pub enum OutcomeKind {
     /// Everybody was checked against current lists, and nothing is open.
     Clear,
     /// There is no new hit, but that does not clear everybody.
-    Incomplete(Vec<Gap>),
+    Incomplete(Vec<NotClearedReason>),
     /// Nobody could be checked, or the file could not be read to its end.
     Failed,
 }
 
 /// Why a screening without a new hit does not clear everybody.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Gap {
+pub enum NotClearedReason {
     List(ListFault),
     /// Customers or records have dwindled since an earlier screening.
     Losses,

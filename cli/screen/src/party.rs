@@ -61,7 +61,7 @@ pub(crate) fn role_words() -> impl Iterator<Item = (Role, &'static str)> {
 
 /// One of those whom a row names.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Party {
+pub struct ScreenedParty {
     pub role: Role,
     pub customer: Customer,
     /// Its declared bank accounts, in capitals and digits. They are not screened as its identifiers.
@@ -70,7 +70,7 @@ pub struct Party {
     pub guessed_kind: Option<SubjectKind>,
 }
 
-impl Party {
+impl ScreenedParty {
     /// A text in which names may stand.
     pub fn text(text: String) -> Self {
         let customer = Customer { name: text, is_text: true, ..Customer::default() };

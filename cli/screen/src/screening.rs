@@ -16,7 +16,7 @@ use crate::cell_search::{self, CellSearch, PartyFindings};
 use crate::customer_field::CustomerField;
 use crate::customers::{CustomerFile, CustomerRow, CustomersError, FileRow, FileSummary};
 use crate::lists::{Entry, List, ListInfo};
-use crate::party::{Party, Role};
+use crate::party::{Role, ScreenedParty};
 
 /// Below this score, names have too little in common to be found by the index.
 pub const LOWEST_MIN_SCORE: u8 = 50;
@@ -111,7 +111,7 @@ impl Screening {
         let mut unchecked = Vec::new();
         let mut namesakes = Vec::new();
         let mut findings = PartyFindings::default();
-        for (position, Party { role, customer, guessed_kind, .. }) in parties.iter_mut().enumerate() {
+        for (position, ScreenedParty { role, customer, guessed_kind, .. }) in parties.iter_mut().enumerate() {
             if customer.remove_false_dates(self.now) && !unread.contains(&CustomerField::BirthDate) {
                 unread.push(CustomerField::BirthDate);
             }
@@ -264,7 +264,7 @@ impl Screening {
 
 /// A party's glued name is a hit only if no party has another on its entry, whose dismissal covers the whole row. That
 /// of a party with an account covers nothing else.
-fn drop_repeated_glued(hits: &mut Vec<(PartyName, Hit)>, parties: &[Party]) {
+fn drop_repeated_glued(hits: &mut Vec<(PartyName, Hit)>, parties: &[ScreenedParty]) {
     let covers_row = |party: &PartyName| parties.get(party.position).is_some_and(|party| party.accounts.is_empty());
     let whole = hits.iter().filter(|(party, hit)| !hit.is_glued && covers_row(party));
     let mut known: BTreeSet<usize> = whole.map(|(_, hit)| hit.subject).collect();

@@ -14,7 +14,7 @@ use crate::answer::{AlertStatus, Answer};
 use crate::customer_field::CustomerField;
 use crate::customers::FileSummary;
 use crate::decision::NOT_CHECKED_DISMISSAL_DAYS;
-use crate::outcome::{Gap, Heading, Interface, Outcome, OutcomeKind};
+use crate::outcome::{Heading, Interface, NotClearedReason, Outcome, OutcomeKind};
 use crate::receipt::{Changes, EarlierDecisions, WrittenReceipt};
 use crate::words::former_entries;
 
@@ -170,17 +170,18 @@ impl Tally {
         if not_checked == customers || file.no_names.is_some() {
             return Outcome::failed("no customer could be checked");
         }
-        let mut gaps = Vec::from_iter(heading.list_faults.iter().map(|it| (Gap::List(it.clone()), it.words.clone())));
-        gaps.extend(since.iter().flat_map(|it| &it.losses).map(|loss| (Gap::Losses, loss.clone())));
-        gaps.extend(file.doubt().map(|doubt| (Gap::Rows, doubt)));
+        let mut gaps =
+            Vec::from_iter(heading.list_faults.iter().map(|it| (NotClearedReason::List(it.clone()), it.words.clone())));
+        gaps.extend(since.iter().flat_map(|it| &it.losses).map(|loss| (NotClearedReason::Losses, loss.clone())));
+        gaps.extend(file.doubt().map(|doubt| (NotClearedReason::Rows, doubt)));
         if self.has_unchecked || file.left_out.iter().any(|part| !part.chosen) {
-            gaps.push((Gap::Unchecked, "not all was checked".to_owned()));
+            gaps.push((NotClearedReason::Unchecked, "not all was checked".to_owned()));
         }
         if self.undecided > 0 {
-            gaps.push((Gap::Undecided, format!("nobody has decided {}", counted(self.undecided, "hit"))));
+            gaps.push((NotClearedReason::Undecided, format!("nobody has decided {}", counted(self.undecided, "hit"))));
         }
         let no_hit = since.and_then(still_open).unwrap_or_else(|| "no hit".to_owned());
-        let (gaps, words): (Vec<Gap>, Vec<String>) = gaps.into_iter().unzip();
+        let (gaps, words): (Vec<NotClearedReason>, Vec<String>) = gaps.into_iter().unzip();
         match gaps.is_empty() {
             true => Outcome { kind: OutcomeKind::Clear, words: no_hit },
             false => {

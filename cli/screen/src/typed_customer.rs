@@ -14,7 +14,7 @@ use comity_system::fs::{self, File};
 
 use crate::customer_field::CustomerField;
 use crate::customers::CustomerRow;
-use crate::party::Party;
+use crate::party::ScreenedParty;
 use crate::typed;
 
 /// It keeps a number apart from an Arabic name before it.
@@ -74,10 +74,10 @@ impl TypedCustomer {
         let unread = Vec::from_iter(is_unread.then_some(CustomerField::Identifier));
         let name = Grid::as_read(&name);
         let party = if is_text {
-            Party::text(name)
+            ScreenedParty::text(name)
         } else {
             let customer = Customer { name, kind, birth_dates, countries, identifiers, ..Customer::default() };
-            Party { customer, ..Party::default() }
+            ScreenedParty { customer, ..ScreenedParty::default() }
         };
         let id = id.as_deref().and_then(spreadsheet::unless_placeholder).map(str::to_owned);
         CustomerRow { id, unread, parties: vec![party], ..CustomerRow::default() }

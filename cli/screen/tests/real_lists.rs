@@ -10,7 +10,7 @@ use comity_core::text::csv;
 use comity_import::spreadsheet::ColumnMap;
 use comity_import::{Grid, Hints, Progress};
 use comity_names::{Customer, DEFAULT_MIN_SCORE, Verdict, WordCounts};
-use comity_screen::{CustomerFile, CustomerRow, List, ListFile, Party, Screening};
+use comity_screen::{CustomerFile, CustomerRow, List, ListFile, ScreenedParty, Screening};
 use comity_system::parallel::map_in_parallel;
 use comity_testkit::{Need, need};
 
@@ -103,7 +103,7 @@ fn listed_names_are_found_in_the_texts_of_payments() {
     let mut results = BTreeMap::<&str, Vec<bool>>::new();
     for (row, text) in cases.rows.iter().zip(TEXTS.iter().cycle()) {
         let cell = |header| row.cells[cases.header.iter().position(|it| it == header).unwrap()].as_str();
-        let parties = vec![Party::text(text.replace("{}", cell("name")))];
+        let parties = vec![ScreenedParty::text(text.replace("{}", cell("name")))];
         let hits = screening.answer(CustomerRow { parties, ..CustomerRow::default() }).hits;
         let is_found = hits.iter().any(|hit| format!("{}:{}", hit.entry.list, hit.entry.record) == cell("record"));
         let is_typo = cell("variant").ends_with("-letter") || cell("variant").ends_with("-typo");
@@ -135,7 +135,8 @@ fn listed_names_are_found_with_the_grammar_of_russian_and_arabic_texts() {
             "arabic" => format!("دفعة ل{} عن الإيجار", cell("name")).replace(" لال", " لل"),
             _ => continue,
         };
-        let hits = screening.answer(CustomerRow { parties: vec![Party::text(text)], ..CustomerRow::default() }).hits;
+        let hits =
+            screening.answer(CustomerRow { parties: vec![ScreenedParty::text(text)], ..CustomerRow::default() }).hits;
         let is_found = hits.iter().any(|hit| format!("{}:{}", hit.entry.list, hit.entry.record) == cell("record"));
         let is_right = if cell("group") == "clean" { hits.is_empty() } else { is_found };
         results.entry((cell("group"), cell("script"))).or_default().push(is_right);

@@ -28,7 +28,7 @@ use crate::fresh;
 use crate::members::Members;
 use crate::plan::PlanContext;
 use crate::policies::Policies;
-use crate::policies::releases::{Inactive, ProposedChange};
+use crate::policies::releases::{InactivePartyRule, ProposedChange};
 use crate::records::ensure_not_taken_back;
 use crate::records::reading::RecordReader;
 use crate::records::services::RecordServices;
@@ -245,7 +245,7 @@ impl OnwardReleases {
     ) -> Result<(), AppError> {
         let proposed = ProposedChange::Share(Share { until, granted: true });
         let mut reached =
-            self.policies.preview_releases(author, &[to], &[record], proposed, Inactive::GetsNothing).await?;
+            self.policies.preview_releases(author, &[to], &[record], proposed, InactivePartyRule::GetsNothing).await?;
         let reached = reached.pop().ok_or(AppError::NotFound("record"))?;
         if reached.sees.is_some() {
             return Ok(());

@@ -55,7 +55,9 @@ pub use entry_id::{EntryId, InvalidEntryId};
 pub use entry_texts::EntryTexts;
 pub use liveness::{Attestation, LivenessPeriod};
 pub use mergers::Mergers;
-pub use publication::{Authority, Consent, Decided, Publication, PublishedEvent, PublishedMember, PublishedProcedure};
+pub use publication::{
+    AdoptedBallot, Consent, DecidedBy, Publication, PublishedEvent, PublishedMember, PublishedProcedure,
+};
 pub use refusal::Refusal;
 pub use reverse_silence::ReverseSilence;
 pub use shown_measure::ShownMeasure;

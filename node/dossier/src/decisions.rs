@@ -1,12 +1,12 @@
 //! The members' decisions on an entry, and who consented to them, in English.
 
-use comity_core::list::{Authority, Decided, Publication, PublishedEvent, PublishedProcedure};
+use comity_core::list::{AdoptedBallot, DecidedBy, Publication, PublishedEvent, PublishedProcedure};
 
 use crate::facts::{state, time, words};
 
 /// Describes a decision. `None` for an event that no ballot has decided, such as a measure.
 pub(crate) fn in_words(Publication { event, by, list_time }: &Publication) -> Option<String> {
-    let Authority::Ballot(decided) = by else { return None };
+    let DecidedBy::Ballot(decided) = by else { return None };
     let what = match event {
         PublishedEvent::Listed { .. } => "Listed".to_owned(),
         PublishedEvent::Amended { .. } => "Amended".to_owned(),
@@ -20,7 +20,7 @@ pub(crate) fn in_words(Publication { event, by, list_time }: &Publication) -> Op
 }
 
 /// Who consented to a decision, and how.
-fn consents(decided: &Decided) -> String {
+fn consents(decided: &AdoptedBallot) -> String {
     let voted = Vec::from_iter(decided.consents.iter().map(|consent| state(consent.member)));
     let silent = decided.silent.iter().map(|consent| state(consent.member));
     let silent = Vec::from_iter(silent.filter(|member| !voted.contains(member)));

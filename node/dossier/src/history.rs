@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use comity_core::list::entry_graph::LinkedText;
 use comity_core::list::export::{ListExport, PublicList};
-use comity_core::list::{Authority, EntryId, Mergers, Publication, PublishedEvent, Statement};
+use comity_core::list::{DecidedBy, EntryId, Mergers, Publication, PublishedEvent, Statement};
 use comity_core::members::contact::Contact;
 use comity_core::members::genesis::Genesis;
 use comity_core::records::proposal::PublicPart;
@@ -88,8 +88,8 @@ impl ListHistory {
             let published = exported.text.as_ref().filter(|_| !is_annulled);
             let text = match (published, &publication.by) {
                 (Some(found), _) => Some(found.text.as_bytes().to_vec()),
-                (None, Authority::Ballot(decided)) => own_texts.get(&decided.public_part).map(canonical::to_vec),
-                (None, Authority::Member(_)) => None,
+                (None, DecidedBy::Ballot(decided)) => own_texts.get(&decided.public_part).map(canonical::to_vec),
+                (None, DecidedBy::Member(_)) => None,
             };
             history.push_step(leaf, publication, text.as_deref(), published.is_none());
         }
@@ -104,8 +104,8 @@ impl ListHistory {
     fn push_step(&mut self, leaf: u64, publication: Publication, text: Option<&[u8]>, is_erased: bool) {
         let Publication { event, by, list_time } = publication;
         let member = match by {
-            Authority::Ballot(decided) => decided.proposer,
-            Authority::Member(consent) => consent.member,
+            DecidedBy::Ballot(decided) => decided.proposer,
+            DecidedBy::Member(consent) => consent.member,
         };
         let is_delisting = matches!(event, PublishedEvent::Delisted { .. });
         let reasons = text.filter(|_| is_delisting).and_then(|text| Some(Statement::from_json(text).ok()?.statement));

@@ -6,7 +6,7 @@ use askama::Template;
 use comity_core::Timestamp;
 use comity_core::list::entry_graph::EntryGraph;
 use comity_core::list::export::{PublicList, VerifiedList};
-use comity_core::list::{Authority, EntryId, Publication};
+use comity_core::list::{DecidedBy, EntryId, Publication};
 use comity_core::members::genesis::Genesis;
 use comity_core::sha256;
 use comity_core::values::canonical::Hex32;
@@ -195,7 +195,7 @@ fn ballots(list: &PublicList, own: &EntryId) -> Facts {
     history.dedup_by_key(|(leaf, _)| *leaf);
     let mut facts = Facts::default();
     for (_, publication) in history {
-        let Publication { event, by: Authority::Ballot(decided), .. } = publication else { continue };
+        let Publication { event, by: DecidedBy::Ballot(decided), .. } = publication else { continue };
         let on = event.entry().map(|entry| format!(" on {entry}")).unwrap_or_default();
         let tabled = format!("Tabled by {}{on}, as ballot {}.", state(decided.proposer), decided.ballot);
         facts.add("Ballot", decisions::in_words(publication).into_iter().chain([tabled]));

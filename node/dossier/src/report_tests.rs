@@ -1,4 +1,4 @@
-use comity_core::list::{Authority, Consent, Ground, Motion, Publication};
+use comity_core::list::{Consent, DecidedBy, Ground, Motion, Publication};
 use comity_core::sha256;
 use comity_core::testing::{Federation, History};
 use comity_core::values::canonical::Hex32;
@@ -26,7 +26,7 @@ fn report(then: &History, now: Option<&History>, files: &Files, verdict: Verdict
 }
 
 fn as_if_all_had_voted(publication: &mut Publication) {
-    let Authority::Ballot(decided) = &mut publication.by else { return };
+    let DecidedBy::Ballot(decided) = &mut publication.by else { return };
     let command = decided.consents[0].command;
     decided.consents = decided.electorate.iter().map(|&member| Consent { member, command }).collect();
 }

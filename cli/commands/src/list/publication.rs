@@ -3,7 +3,7 @@
 use comity_client::Node;
 use comity_client::answer::{PublicLeaf, Publication};
 use comity_core::MemberId;
-use comity_core::list::{Authority, EntryId, PublishedEvent, PublishedProcedure};
+use comity_core::list::{DecidedBy, EntryId, PublishedEvent, PublishedProcedure};
 use comity_offline::failure::Failure;
 
 use crate::connection::client_errors::Explained as _;
@@ -67,10 +67,10 @@ pub(super) fn in_words(publication: &comity_core::list::Publication) -> String {
 }
 
 /// Who decided a publication, in one line.
-pub(super) fn authority(by: &Authority) -> String {
+pub(super) fn authority(by: &DecidedBy) -> String {
     let decided = match by {
-        Authority::Member(consent) => return format!("{} on its own authority", consent.member),
-        Authority::Ballot(decided) => decided,
+        DecidedBy::Member(consent) => return format!("{} on its own authority", consent.member),
+        DecidedBy::Ballot(decided) => decided,
     };
     let procedure = match decided.procedure {
         PublishedProcedure::Rule(rule) => rule.to_string(),
@@ -81,8 +81,8 @@ pub(super) fn authority(by: &Authority) -> String {
 }
 
 /// The members that consented, were silent and were absent, each group with its label. Empty groups are left out.
-pub(super) fn parties(by: &Authority) -> Vec<(&'static str, String)> {
-    let Authority::Ballot(decided) = by else { return Vec::new() };
+pub(super) fn parties(by: &DecidedBy) -> Vec<(&'static str, String)> {
+    let DecidedBy::Ballot(decided) = by else { return Vec::new() };
     // Under the silence procedure, the leaf also has each member that voted yes among the silent or the absent.
     let is_other = |member: &MemberId| decided.consents.iter().all(|yes| yes.member != *member);
     let parties = [
@@ -123,7 +123,7 @@ mod tests {
         history.vote(au, ballot, Choice::Yes);
         history.until("2026-12-08T00:00:00Z");
         let listing = comity_core::list::Publication::from_bytes(history.state.publication(0).unwrap()).unwrap();
-        assert!(matches!(&listing.by, Authority::Ballot(decided) if decided.absent == [au]));
+        assert!(matches!(&listing.by, DecidedBy::Ballot(decided) if decided.absent == [au]));
         let expected = [("consents", "AU, DE".to_owned()), ("silent", "CA, FR (abstained or did not vote)".to_owned())];
         assert_eq!(parties(&listing.by), expected);
     }

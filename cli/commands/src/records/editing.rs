@@ -70,7 +70,7 @@ impl ReplacedVersion<'_> {
 
 /// What an edit does to the record's shares.
 #[derive(Debug, Clone, Copy, Default, Args)]
-pub(crate) struct Shares {
+pub(crate) struct ShareHandling {
     /// Request a correction, which keeps the partners and their terms [default for a shared record]
     #[arg(long)]
     pub(super) keep_shares: bool,
@@ -79,7 +79,7 @@ pub(crate) struct Shares {
     pub(super) end_shares: bool,
 }
 
-impl Shares {
+impl ShareHandling {
     /// A stricter marking is no correction, because it must not wait for an approver.
     fn needs_correction(self, before: &Record, document: &Document) -> bool {
         let is_stricter = before.marking().is_some_and(|old| document.marking().is_stricter_than(&old));
@@ -103,7 +103,7 @@ pub(super) async fn edit(
     id: RecordId,
     replaced: ReplacedVersion<'_>,
     document: &Document,
-    shares: Shares,
+    shares: ShareHandling,
 ) -> Result<(), Failure> {
     let node = session.node().await?;
     let before = get(&node, id).await?;
@@ -118,7 +118,7 @@ pub(super) async fn replace(
     etag: VersionId,
     before: &Record,
     document: &Document,
-    shares: Shares,
+    shares: ShareHandling,
 ) -> Result<(), Failure> {
     let id = before.id;
     if shares.needs_correction(before, document) {

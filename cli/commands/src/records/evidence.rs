@@ -14,7 +14,7 @@ use comity_core::{RecordId, RecordKind, VersionId};
 use comity_offline::failure::Failure;
 
 use self::own::fetch_own_evidence;
-use super::editing::{self, ReplacedVersion, Shares};
+use super::editing::{self, ReplacedVersion, ShareHandling};
 use super::{ListOptions, ShareOptions, call_context, ensure_kind, get, show_command, show_dry_run};
 use crate::approvals::approve;
 use crate::connection::session::Session;
@@ -80,7 +80,7 @@ pub(crate) enum EvidenceCommand {
         #[arg(long, value_name = "VERSION")]
         etag: Option<String>,
         #[command(flatten)]
-        shares: Shares,
+        shares: ShareHandling,
     },
     /// Check that a file or a delivery is the material of a reference: this member's, or one that a partner released with its sources
     #[command(after_long_help = "Examples:\n  comity evidence check FR-E-8K3M9QXT2V4N6R7W tape.wav")]

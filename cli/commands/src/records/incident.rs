@@ -5,7 +5,7 @@ use comity_core::records::document::LinkTarget;
 use comity_core::{RecordId, RecordKind};
 use comity_offline::failure::Failure;
 
-use super::editing::{self, ReplacedVersion, Shares};
+use super::editing::{self, ReplacedVersion, ShareHandling};
 use super::{ListOptions, ShareOptions, ensure_kind, show_dry_run};
 use crate::connection::session::Session;
 use crate::records::draft_file::{self, VersionedDocument};
@@ -51,7 +51,7 @@ pub(crate) enum IncidentCommand {
         #[arg(long, value_name = "VERSION")]
         etag: Option<String>,
         #[command(flatten)]
-        shares: Shares,
+        shares: ShareHandling,
     },
     /// Show one of this member's incidents, or the released part of a partner's
     Show {

@@ -10,7 +10,7 @@ use comity_offline::failure::Failure;
 use comity_offline::member_codes::{banner_in_cell, in_cell};
 use comity_offline::page::table;
 
-use super::editing::{self, ReplacedVersion, Shares};
+use super::editing::{self, ReplacedVersion, ShareHandling};
 use super::view::{RecordsView, title};
 use super::warn_if_overdue;
 use super::{ShareOptions, ensure_kind, show_dry_run};
@@ -126,7 +126,7 @@ pub(crate) async fn run(command: InquiryCommand, session: &mut Session<'_>) -> R
                 id,
                 ReplacedVersion { etag, file: &file, in_file: version },
                 &document,
-                Shares { end_shares, ..Shares::default() },
+                ShareHandling { end_shares, ..ShareHandling::default() },
             )
             .await
         }

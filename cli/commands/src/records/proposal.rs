@@ -4,7 +4,7 @@ use clap::Subcommand;
 use comity_core::{RecordId, RecordKind};
 use comity_offline::failure::Failure;
 
-use super::editing::{self, ReplacedVersion, Shares};
+use super::editing::{self, ReplacedVersion, ShareHandling};
 use super::tabling::{self, TableOptions};
 use super::{ListOptions, ShareOptions, ensure_kind, show_dry_run};
 use crate::connection::session::Session;
@@ -60,7 +60,7 @@ pub(crate) enum ProposalCommand {
         #[arg(long, value_name = "VERSION")]
         etag: Option<String>,
         #[command(flatten)]
-        shares: Shares,
+        shares: ShareHandling,
         /// Check it and send nothing
         #[arg(long)]
         dry_run: bool,

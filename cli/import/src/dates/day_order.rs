@@ -51,7 +51,7 @@ impl fmt::Display for DayOrder {
 
 /// Evidence for the order of day and month in a column. For example, 25 cannot be a month.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Evidence {
+pub(crate) struct DayOrderClues {
     day_first: u64,
     month_first: u64,
     /// The first ambiguous date, and whether it lacks leading zeros. Programs leave them out, authorities do not.
@@ -62,7 +62,7 @@ pub(crate) struct Evidence {
     has_late_day: bool,
 }
 
-impl Evidence {
+impl DayOrderClues {
     /// Whether a text is a date of three numbers, the year last.
     pub(crate) fn is_any(text: &str) -> bool {
         let text = text.trim();
@@ -151,8 +151,8 @@ fn unambiguous_day(text: &str) -> Option<i8> {
 mod tests {
     use super::*;
 
-    fn evidence(dates: &[&str]) -> Evidence {
-        let mut evidence = Evidence::default();
+    fn evidence(dates: &[&str]) -> DayOrderClues {
+        let mut evidence = DayOrderClues::default();
         dates.iter().for_each(|date| evidence.add(date));
         evidence
     }

@@ -8,7 +8,7 @@ use comity_core::values::edtf::DateRange;
 use super::field::{ColumnField as _, Field};
 use super::map::Column;
 use super::problem::CellProblem;
-use crate::dates::{DayOrder, Evidence};
+use crate::dates::{DayOrder, DayOrderClues};
 use crate::element::non_placeholder;
 use crate::grid::{Grid, GridRow, looks_like_date};
 use crate::text::{clean, number_as_issued, word};
@@ -183,7 +183,7 @@ impl<'a> Cells<'a> {
         let grid = self.grid;
         self.values(Field::BirthDates, &[" or ", " ou "], |text, order| {
             grid.date(text, order).ok_or_else(|| {
-                let is_ambiguous = Evidence::is_any(text) && grid.date(text, Some(DayOrder::DayFirst)).is_some();
+                let is_ambiguous = DayOrderClues::is_any(text) && grid.date(text, Some(DayOrder::DayFirst)).is_some();
                 match is_ambiguous {
                     true => format!("may have the day or the month first: repeat this with {}", DayOrder::OPTIONS),
                     false => "is not a date: expected one such as 1961-03-04, 4 March 1961 or circa 1961".to_owned(),

@@ -6,8 +6,8 @@ use comity_names::MATCHER_VERSION;
 use comity_screen::html::{self, Findings, ReportPage};
 use comity_screen::rows::{CsvRows, results};
 use comity_screen::{
-    Alert, Answer, Changes, Counts, EarlierDecisions, Gap, Heading, LeftOut, ListFault, ListFaultCause, ListHit,
-    ListInfo, Outcome, OutcomeKind, ReceiptWriter, Screening, Tally,
+    Alert, Answer, Changes, Counts, EarlierDecisions, Heading, LeftOut, ListFault, ListFaultCause, ListHit, ListInfo,
+    NotClearedReason, Outcome, OutcomeKind, ReceiptWriter, Screening, Tally,
 };
 use serde::Serialize;
 
@@ -206,13 +206,15 @@ fn with_exit_code(Outcome { kind, words }: Outcome) -> Result<(), Failure> {
     }
 }
 
-fn advice(gap: &Gap) -> String {
+fn advice(gap: &NotClearedReason) -> String {
     let advice = match gap {
-        Gap::List(fault) => return list_advice(fault),
-        Gap::Losses => "bring back what is missing, or add --accept-losses once if it is right",
-        Gap::Unchecked => "correct what is named above, and repeat this",
-        Gap::Rows => "check that the export has succeeded, and give --rows the number of rows that it reports",
-        Gap::Undecided => "decide each open alert with `comity screen dismiss` or `comity screen confirm`",
+        NotClearedReason::List(fault) => return list_advice(fault),
+        NotClearedReason::Losses => "bring back what is missing, or add --accept-losses once if it is right",
+        NotClearedReason::Unchecked => "correct what is named above, and repeat this",
+        NotClearedReason::Rows => {
+            "check that the export has succeeded, and give --rows the number of rows that it reports"
+        }
+        NotClearedReason::Undecided => "decide each open alert with `comity screen dismiss` or `comity screen confirm`",
     };
     advice.to_owned()
 }

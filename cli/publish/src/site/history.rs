@@ -1,6 +1,6 @@
 //! The history of an entry, or of the whole list.
 
-use comity_core::list::{Authority, EntryId, Publication, PublishedEvent};
+use comity_core::list::{DecidedBy, EntryId, Publication, PublishedEvent};
 
 use super::frame::Link;
 use super::paths::entry_path;
@@ -70,8 +70,8 @@ fn event(site: &Site<'_>, publication: &Publication, language: Language, about: 
             .collect(),
         more,
         by: match &publication.by {
-            Authority::Member(consent) => language.member(consent.member),
-            Authority::Ballot(_) => language.words().by_members.to_owned(),
+            DecidedBy::Member(consent) => language.member(consent.member),
+            DecidedBy::Ballot(_) => language.words().by_members.to_owned(),
         },
     }
 }

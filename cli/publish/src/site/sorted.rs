@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::list::entry_graph::EntryGraph;
 use comity_core::list::export::PublicEntry;
-use comity_core::list::{Authority, EntryId, PublishedEvent};
+use comity_core::list::{DecidedBy, EntryId, PublishedEvent};
 use comity_core::records::proposal::PublicPart;
 use comity_core::subjects::subject::CountryCode;
 use comity_core::{MemberId, Timestamp};
@@ -103,7 +103,7 @@ impl<'a> Site<'a> {
 /// The members that have or had a measure on an entry. The measures of a merged entry belong to the entry that it was merged into.
 pub(super) fn members_of(entry: &PublicEntry) -> BTreeSet<MemberId> {
     let attached = entry.history.iter().filter_map(|(_, publication)| match (&publication.event, &publication.by) {
-        (PublishedEvent::MeasureAttached { .. }, Authority::Member(consent)) => Some(consent.member),
+        (PublishedEvent::MeasureAttached { .. }, DecidedBy::Member(consent)) => Some(consent.member),
         _ => None,
     });
     entry.measures.iter().map(|(member, ..)| *member).chain(attached).collect()

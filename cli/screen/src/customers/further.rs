@@ -14,7 +14,7 @@ use super::name_cells::NAME_PART_WORDS;
 use super::table::RowReading;
 use crate::cell::{CellTextStatus, ColumnName, FurtherCell};
 use crate::customer_field::CustomerField as Field;
-use crate::party::{Party, Role};
+use crate::party::{Role, ScreenedParty};
 
 /// The headers themselves, in case their row is a customer's. One word is no more than a header, unless it stands above
 /// the names.
@@ -76,7 +76,7 @@ pub(super) fn cells(layout: &Layout, row: &[String], read: &RowReading<'_>) -> V
 }
 
 /// How a cell is searched, if it needs a search. `party` has got the values of its column.
-fn reading(column: &LayoutColumn, text: &str, party: Option<&Party>) -> Option<CellTextStatus> {
+fn reading(column: &LayoutColumn, text: &str, party: Option<&ScreenedParty>) -> Option<CellTextStatus> {
     let is_declared = column.content.is_declared();
     let is_short = text.chars().nth(TEXT_MAX_CHARS).is_none();
     let has_name = |is_it: &dyn Fn(&str) -> bool| party.is_some_and(|party| party.names().any(is_it));

@@ -11,7 +11,7 @@ use super::{doubts, further, looks};
 use crate::answer::UncheckedReason;
 use crate::cell::{CellTextStatus, FurtherCell, RowCell, RowKind};
 use crate::customer_field::CustomerField as Field;
-use crate::party::Party;
+use crate::party::ScreenedParty;
 
 /// A customer, and where it came from.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -25,7 +25,7 @@ pub struct CustomerRow {
     /// As a spreadsheet shows it.
     pub row: Option<u64>,
     /// The first one gives the row its name.
-    pub parties: Vec<Party>,
+    pub parties: Vec<ScreenedParty>,
     /// What is searched beside the parties.
     pub cells: Vec<FurtherCell>,
     /// What the row says beside its id and its parties, unless a map says that it varies.
@@ -42,7 +42,7 @@ pub struct CustomerRow {
 
 impl From<Customer> for CustomerRow {
     fn from(customer: Customer) -> Self {
-        Self { parties: vec![Party { customer, ..Party::default() }], ..Self::default() }
+        Self { parties: vec![ScreenedParty { customer, ..ScreenedParty::default() }], ..Self::default() }
     }
 }
 

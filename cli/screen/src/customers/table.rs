@@ -12,7 +12,7 @@ use super::looks::may_be_name;
 use super::name_cells::{add_other_names, name, surnames};
 use crate::cell::RowCell;
 use crate::customer_field::CustomerField as Field;
-use crate::party::{Party, Role};
+use crate::party::{Role, ScreenedParty};
 use crate::typed::{self, VALUES_MAX};
 
 /// How the rows below one header are read.
@@ -31,7 +31,7 @@ pub(super) struct RowReading<'a> {
     /// A number that stands before any declared id, and identifies nobody.
     pub(super) reference: Option<String>,
     /// Those with a name or a number, and at least one if the table has names. Then come its texts.
-    pub(super) parties: Vec<Party>,
+    pub(super) parties: Vec<ScreenedParty>,
     /// For each of the parties that are no text, its position in the layout.
     present: Vec<usize>,
     /// The fields with a value that was left out, in the order in which they were met.
@@ -91,7 +91,7 @@ impl<'a> RowReading<'a> {
         }
         for (at, _) in layout.with_field(Field::Text) {
             if let Some(text) = self.row.cells.get(at).filter(|text| !text.is_empty()) {
-                self.parties.push(Party::text(text.clone()));
+                self.parties.push(ScreenedParty::text(text.clone()));
                 self.covered.insert(at);
             }
         }
@@ -122,7 +122,7 @@ impl<'a> RowReading<'a> {
         is_named || own.any(|(at, _)| self.row.cells.get(at).is_some_and(|cell| unless_placeholder(cell).is_some()))
     }
 
-    fn party(&mut self, at: usize, columns: &PartyColumns, name: String) -> Party {
+    fn party(&mut self, at: usize, columns: &PartyColumns, name: String) -> ScreenedParty {
         self.covered.extend(columns.names.iter().map(|name| name.at));
         let role = columns.of.role.unwrap_or_default();
         let (kind, guessed_kind) = self.kinds(at, columns);
@@ -141,7 +141,7 @@ impl<'a> RowReading<'a> {
             let former = former.filter_map(|(at, _)| self.row.cells.get(*at));
             customer.further_names.extend(former.flat_map(|cell| surnames(cell)).take(VALUES_MAX));
         }
-        Party { role, customer, accounts: self.accounts(at), guessed_kind }
+        ScreenedParty { role, customer, accounts: self.accounts(at), guessed_kind }
     }
 
     /// The kind that is declared for a party, or else the one that its columns suggest.

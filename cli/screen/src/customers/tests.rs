@@ -10,7 +10,7 @@ use comity_core::subjects::subject::SubjectKind;
 use comity_names::Customer;
 
 use super::*;
-use crate::party::{Party, Role};
+use crate::party::{Role, ScreenedParty};
 
 type Read = Result<(Vec<CustomerRow>, Vec<String>), CustomersError>;
 
@@ -49,7 +49,7 @@ fn names(rows: &[CustomerRow]) -> Vec<String> {
 
 /// Each party with what is known of it. A date that it shares has a `?`.
 fn parties(row: &CustomerRow) -> String {
-    let party = |Party { role, customer, .. }: &Party| {
+    let party = |ScreenedParty { role, customer, .. }: &ScreenedParty| {
         let dates =
             customer.birth_dates.iter().map(|it| format!("{it}{}", if customer.shares_dates { "?" } else { "" }));
         let kind = customer.kind.filter(|_| *role != Role::Company).map(|kind| kind.as_str().to_owned());

@@ -14,7 +14,7 @@ use super::request::{QUERIES_MAX, Refusal};
 use crate::cell::{CellTextStatus, ColumnName, FurtherCell};
 use crate::customer_field::CustomerField;
 use crate::customers::CustomerRow;
-use crate::party::Party;
+use crate::party::ScreenedParty;
 use crate::typed::{VALUES_MAX, birth_dates, identifier, usable};
 
 const NAME_PARTS: [&str; 6] = ["firstName", "secondName", "middleName", "fatherName", "lastName", "motherName"];
@@ -92,17 +92,23 @@ impl Example {
             Vec::from_iter(self.texts(ALIASES).into_iter().filter(|alias| is_surname(alias)).take(SURNAMES_MAX));
         let named = |name, weight| {
             let further_names = if weight == Weight::Name { surnames.clone() } else { Vec::new() };
-            (Party { customer: Customer { name, further_names, ..customer.clone() }, ..Party::default() }, weight)
+            (
+                ScreenedParty {
+                    customer: Customer { name, further_names, ..customer.clone() },
+                    ..ScreenedParty::default()
+                },
+                weight,
+            )
         };
         let names = kinds.into_iter().flat_map(|(names, weight)| names.into_iter().map(move |name| (name, weight)));
-        let mut parties: Vec<(Party, Weight)> =
+        let mut parties: Vec<(ScreenedParty, Weight)> =
             names.take(VALUES_MAX + 1).map(|(name, weight)| named(name, weight)).collect();
         let texts = self.texts(["text"]);
         if parties.is_empty() && (texts.is_empty() || !customer.identifiers.is_empty()) {
             let has_number = self.texts(SURE_NUMBERS).iter().any(|text| identifier(text).is_some());
             parties.push(named(String::new(), if has_number { Weight::Number } else { Weight::Name }));
         }
-        parties.extend(texts.into_iter().map(|text| (Party::text(text), Weight::Text)));
+        parties.extend(texts.into_iter().map(|text| (ScreenedParty::text(text), Weight::Text)));
         if parties.len() > VALUES_MAX {
             return Err(too_many());
         }

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use comity_consensus::cosigning::cosign::{Agreed, Heads};
 use comity_core::list::export::{ExportedPublication, ExportedText, ListExport, escape_into};
-use comity_core::list::{Authority, Publication, SEGMENT_COMMANDS};
+use comity_core::list::{DecidedBy, Publication, SEGMENT_COMMANDS};
 use comity_core::signatures::checkpoint::SignedCheckpoint;
 use comity_core::values::canonical;
 use futures::Stream;
@@ -244,7 +244,7 @@ impl Writer {
             Publication::from_bytes(exported.leaf.as_bytes()).map_err(|e| missing("publication", e.to_string()))?;
         let is_erased =
             event.has_text_of_subject() && event.entry().is_some_and(|id| self.contents.annulled.contains(id));
-        let (Authority::Ballot(decided), false) = (by, is_erased) else { return Ok(exported) };
+        let (DecidedBy::Ballot(decided), false) = (by, is_erased) else { return Ok(exported) };
         if self.contents.erased.contains(&decided.public_part) {
             return Ok(exported);
         }

@@ -2,7 +2,7 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
-use comity_core::list::{Authority, EntryId, Publication};
+use comity_core::list::{DecidedBy, EntryId, Publication};
 
 use crate::agreed_list::AgreedList;
 use crate::boxed::boxed;
@@ -54,8 +54,8 @@ impl AgreedList {
         let publication = Publication::from_bytes(&bytes)
             .map_err(|e| InternalError::Corrupt { what: "publication", problem: e.to_string() })?;
         let text = match &publication.by {
-            Authority::Ballot(decided) => self.public_bytes(decided.public_part).await?,
-            Authority::Member(_) => Vec::new(),
+            DecidedBy::Ballot(decided) => self.public_bytes(decided.public_part).await?,
+            DecidedBy::Member(_) => Vec::new(),
         };
         Ok(Some(PublicationView { leaf, bytes, text, agreed: leaf < self.agreed_publications() }))
     }

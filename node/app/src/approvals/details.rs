@@ -15,7 +15,7 @@ use crate::approvals::shown::ShownAction;
 use crate::approvals::view::ApprovalView;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::policies::releases::Inactive;
+use crate::policies::releases::InactivePartyRule;
 use crate::recalls::uses::UsesFor;
 use crate::records::reading::shown::record_details;
 
@@ -135,7 +135,8 @@ impl Approvals {
         if !matches!((action, person.role()), (Action::Log(_), Role::Operator)) {
             details.change = self.change(person, shown).await?;
         }
-        let inactive = if shown.closed.is_none() { Inactive::AsIfActive } else { Inactive::GetsNothing };
+        let inactive =
+            if shown.closed.is_none() { InactivePartyRule::AsIfActive } else { InactivePartyRule::GetsNothing };
         details.reaches = self.release_previews(person, shown, records, inactive).await?;
         if let Some(closed) = shown.closed.filter(|_| !details.reaches.is_empty()) {
             // Today's decision says what a partner got only if record and policy are those of that day.

@@ -11,7 +11,7 @@ use comity_store::approvals::Approval;
 use crate::approvals::Approvals;
 use crate::approvals::shown::ShownAction;
 use crate::error::{AppError, InternalError};
-use crate::policies::releases::{Inactive, ProposedChange};
+use crate::policies::releases::{InactivePartyRule, ProposedChange};
 use crate::records::waiting_document::waiting_document;
 
 impl Approvals {
@@ -21,7 +21,7 @@ impl Approvals {
         reader: &SpiffeId,
         shown: ShownAction<'_>,
         page: &[RecordId],
-        inactive: Inactive,
+        inactive: InactivePartyRule,
     ) -> Result<Vec<ReleasePreview>, AppError> {
         let Some(transfer) = transfer_to_parties(shown.action) else { return Ok(Vec::new()) };
         let waiting = waiting_text(shown.approval, shown.action)?;

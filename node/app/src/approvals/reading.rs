@@ -17,7 +17,7 @@ use crate::ballots::proposals::proposal_of;
 use crate::ballots::reading::listed_already::ListedAlready;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::records::visibility::approval_basis::Basis;
+use crate::records::visibility::approval_basis::ApprovalBasis;
 
 /// A page of approvals ends when its sets have so many items.
 const PAGE_MAX_ITEMS: usize = 20_000;
@@ -40,7 +40,7 @@ impl Approvals {
         person: &SpiffeId,
         mut approval: Approval,
         action: Action,
-        basis: Basis,
+        basis: ApprovalBasis,
         depth: Depth,
     ) -> Result<ApprovalView, AppError> {
         // What an earlier attempt has stored says nothing about the one that runs.
@@ -274,7 +274,7 @@ impl Approvals {
         &self,
         person: &SpiffeId,
         id: &str,
-    ) -> Result<(Approval, Action, Basis), AppError> {
+    ) -> Result<(Approval, Action, ApprovalBasis), AppError> {
         let found = self.store.approvals().get(id).await.map_err(InternalError::Store)?;
         let approval = found.ok_or(AppError::NotFound("approval"))?;
         let action = self.records.visibility.action_for(person, &approval).await?;

@@ -1,7 +1,7 @@
 //! The moment for which an approval is shown, and the text that its entry had then.
 
 use comity_core::approvals::action::Action;
-use comity_core::list::{Authority, Entry, ListState, Publication, PublishedEvent};
+use comity_core::list::{DecidedBy, Entry, ListState, Publication, PublishedEvent};
 use comity_core::records::proposal::Proposal;
 use comity_core::values::canonical::Hex32;
 use comity_core::{RecordId, Timestamp, VersionId};
@@ -10,7 +10,7 @@ use comity_store::approvals::Approval;
 use crate::approvals::Approvals;
 use crate::approvals::view::ApprovalView;
 use crate::error::{AppError, InternalError};
-use crate::records::visibility::approval_basis::Basis;
+use crate::records::visibility::approval_basis::ApprovalBasis;
 
 /// An action, or an item of a batch, at the moment for which it is shown.
 #[derive(Clone, Copy)]
@@ -19,7 +19,7 @@ pub(super) struct ShownAction<'a> {
     pub(super) action: &'a Action,
     /// The action of the approval: the same one, or the batch.
     pub(super) whole: &'a Action,
-    pub(super) basis: &'a Basis,
+    pub(super) basis: &'a ApprovalBasis,
     /// When it was decided or expired. Until then it is shown with today's texts.
     pub(super) closed: Option<Timestamp>,
     /// The shown version of the proposal that it tables, if that has been read already.
@@ -27,7 +27,7 @@ pub(super) struct ShownAction<'a> {
 }
 
 impl<'a> ShownAction<'a> {
-    pub(super) fn new(approval: &'a Approval, action: &'a Action, basis: &'a Basis) -> Self {
+    pub(super) fn new(approval: &'a Approval, action: &'a Action, basis: &'a ApprovalBasis) -> Self {
         Self { approval, action, whole: action, basis, closed: basis.closed, draft: None }
     }
 
@@ -73,7 +73,7 @@ impl<'a> ShownAction<'a> {
         let (about, mut text) = (self.action.about(), None);
         for leaf in &entry.history {
             let Publication { event, by, list_time } = Publication::from_bytes(list.publication(*leaf)?).ok()?;
-            if let (PublishedEvent::Listed { .. } | PublishedEvent::Amended { .. }, Authority::Ballot(by)) = (event, by)
+            if let (PublishedEvent::Listed { .. } | PublishedEvent::Amended { .. }, DecidedBy::Ballot(by)) = (event, by)
             {
                 let proposal = list.ballot(&by.ballot).and_then(|ballot| ballot.proposal());
                 let is_own = about.ballot == Some(by.ballot) || proposal.is_some_and(|it| about.records.contains(&it));

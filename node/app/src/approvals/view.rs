@@ -16,7 +16,7 @@ use comity_store::approvals::Approval;
 
 use crate::approvals::ineffective::IneffectiveReason;
 use crate::ballots::TabledBytes;
-use crate::records::visibility::approval_basis::Basis;
+use crate::records::visibility::approval_basis::ApprovalBasis;
 
 /// A pending or decided approval, with its action.
 #[derive(Debug, Clone)]
@@ -32,7 +32,7 @@ pub struct ApprovalView {
     pub set: Option<BatchView>,
     /// Why it can no longer be approved, although it is pending.
     pub lapse: Option<Reason>,
-    pub(crate) basis: Basis,
+    pub(crate) basis: ApprovalBasis,
     /// The default in lists.
     pub(crate) ineffective_reason: IneffectiveReason,
     /// The other ballots whose subjects its summary names.
@@ -115,7 +115,7 @@ pub(super) enum Depth {
 pub(crate) struct UndecidedApproval {
     pub(crate) approval: Approval,
     pub(crate) action: Action,
-    pub(crate) basis: Basis,
+    pub(crate) basis: ApprovalBasis,
     /// See [`ApprovalView::lapse`].
     pub(crate) lapse: Option<Reason>,
 }

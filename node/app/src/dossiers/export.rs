@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use comity_core::list::export::ListDigest;
-use comity_core::list::{Authority, Entry, ListState, Publication, PublishedEvent, Statement};
+use comity_core::list::{DecidedBy, Entry, ListState, Publication, PublishedEvent, Statement};
 use comity_core::messages::reason::Reason;
 use comity_core::sharing::dossier::{Selection, WRITE_DAYS, has_expired};
 use comity_core::values::canonical::Hex32;
@@ -145,7 +145,7 @@ fn publications<'a>(list: &'a ListState, entry: &'a Entry) -> impl Iterator<Item
 /// The digest of the statement with which an entry was delisted.
 fn delisting_text(list: &ListState, entry: &Entry) -> Option<Hex32> {
     publications(list, entry).find_map(|publication| match (publication.event, publication.by) {
-        (PublishedEvent::Delisted { .. }, Authority::Ballot(decided)) => Some(decided.public_part),
+        (PublishedEvent::Delisted { .. }, DecidedBy::Ballot(decided)) => Some(decided.public_part),
         _ => None,
     })
 }

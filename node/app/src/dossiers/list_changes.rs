@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_consensus::Consensus;
-use comity_core::list::{Authority, EntryId, ListState, Publication, PublishedEvent};
+use comity_core::list::{DecidedBy, EntryId, ListState, Publication, PublishedEvent};
 use comity_core::members::genesis::Genesis;
 use comity_core::values::canonical::Hex32;
 use comity_dossier::{Change, IssuedDossier, ListHistory};
@@ -84,7 +84,7 @@ impl ListChanges {
         let digest = match (&publication.event, &publication.by) {
             // Measures come and go without a bearing on the authority's case.
             (PublishedEvent::MeasureAttached { .. } | PublishedEvent::MeasureEnded { .. }, _) => return None,
-            (event, Authority::Ballot(decided)) if event.entry().is_some_and(|id| !list.is_without_text(id)) => {
+            (event, DecidedBy::Ballot(decided)) if event.entry().is_some_and(|id| !list.is_without_text(id)) => {
                 Some(decided.public_part).filter(|digest| !self.erased.contains(digest))
             }
             _ => None,

@@ -15,7 +15,7 @@ use crate::error::{AppError, InternalError};
 use crate::fresh;
 use crate::inquiries::{Inquiries, InquiryState};
 use crate::plan::{ActionObstacle, PlanContext, PlanResult};
-use crate::policies::releases::{Inactive, ProposedChange};
+use crate::policies::releases::{InactivePartyRule, ProposedChange};
 use crate::records::sharing::plans::RecordPlan;
 use crate::records::sharing::requests::ensure_use_allowed;
 
@@ -133,7 +133,9 @@ impl Inquiries {
             return Err(unseen(asker, ended.row.id, "its earlier access has ended"));
         }
         let proposed = ProposedChange::Share(Share::PLAIN);
-        for reached in self.policies.preview_releases(reader, &[asker], &new, proposed, Inactive::GetsNothing).await? {
+        for reached in
+            self.policies.preview_releases(reader, &[asker], &new, proposed, InactivePartyRule::GetsNothing).await?
+        {
             if reached.sees.is_none() {
                 return Err(unseen(asker, reached.record, &reached.missing.join("; ")));
             }

@@ -35,7 +35,7 @@ pub(crate) enum ProposedChange<'a> {
 
 /// How a suspended or expelled party counts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Inactive {
+pub(crate) enum InactivePartyRule {
     GetsNothing,
     /// Treats a suspended party as active. This is for an approver, whose decision takes effect on a readmission.
     AsIfActive,
@@ -67,12 +67,12 @@ impl Policies {
         parties: &[MemberId],
         records: &[RecordId],
         proposed: ProposedChange<'_>,
-        inactive: Inactive,
+        inactive: InactivePartyRule,
     ) -> Result<Vec<ReleasePreview>, AppError> {
         let mut reached = Vec::new();
         let mut explained = 0;
         for party in parties.iter().filter_map(|party| self.members.party(*party)) {
-            let status = if inactive == Inactive::AsIfActive { PartyStatus::Active } else { party.status };
+            let status = if inactive == InactivePartyRule::AsIfActive { PartyStatus::Active } else { party.status };
             let party = Party { status, ..party };
             for (candidate, situation) in self.situations_after(&party, records, proposed).await? {
                 let (delivery, _) = self.delivery(&party, &candidate, &situation);

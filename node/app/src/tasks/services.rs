@@ -26,7 +26,7 @@ use crate::pins::PinnedKeys;
 use crate::policies::Policies;
 use crate::recalls::Recalls;
 use crate::records::services::RecordServices;
-use crate::records::visibility::approval_basis::Basis;
+use crate::records::visibility::approval_basis::ApprovalBasis;
 use crate::tasks::item::Item;
 
 /// The services from which tasks are derived.
@@ -126,7 +126,7 @@ impl PendingApprovals {
         Self { approvals, dead, ..pending }
     }
 
-    fn add(&mut self, command: &CommandAction, basis: &Basis) {
+    fn add(&mut self, command: &CommandAction, basis: &ApprovalBasis) {
         // A set can still be approved when one of its drafts was edited, but that draft is not tabled by it.
         if let CommandAction::Table { proposal, version, .. } = command
             && basis.newest.get(proposal) == Some(version)

@@ -20,7 +20,7 @@ use crate::list::checked::{CheckedCommand, check_submission};
 use crate::list::command::{BallotId, Command, Submission};
 use crate::list::command_log::SEGMENT_COMMANDS;
 use crate::list::entry_id::EntryId;
-use crate::list::publication::{Authority, Consent, Publication, PublishedEvent};
+use crate::list::publication::{Consent, DecidedBy, Publication, PublishedEvent};
 use crate::list::refusal::Refusal;
 use crate::list::state::{AcceptedCommand, Event, ListState, StatePosition};
 use crate::list::used_ids::UsedId;
@@ -187,7 +187,7 @@ impl ListState {
     }
 
     /// Adds a leaf to the public log, and to the history of the entry that it is about.
-    fn publish(&mut self, event: PublishedEvent, by: Authority, step: &mut Step<'_>) {
+    fn publish(&mut self, event: PublishedEvent, by: DecidedBy, step: &mut Step<'_>) {
         let leaf = self.public_log.size();
         if let Some(entry) = event.entry().and_then(|id| self.entries.get_mut(id)) {
             entry.history.push(leaf);

@@ -7,7 +7,7 @@ use std::borrow::Borrow;
 
 use crate::list::entry::Entry;
 use crate::list::entry_id::EntryId;
-use crate::list::publication::{Authority, Publication, PublishedEvent};
+use crate::list::publication::{DecidedBy, Publication, PublishedEvent};
 use crate::list::refusal::Refusal;
 use crate::list::state::ListState;
 use crate::values::canonical::Hex32;
@@ -29,7 +29,7 @@ impl EntryTexts {
     pub fn of(history: impl IntoIterator<Item = impl Borrow<Publication>>) -> Self {
         let mut texts = Self::default();
         for publication in history {
-            let Publication { event, by: Authority::Ballot(decided), .. } = publication.borrow() else { continue };
+            let Publication { event, by: DecidedBy::Ballot(decided), .. } = publication.borrow() else { continue };
             match event {
                 PublishedEvent::Listed { .. } | PublishedEvent::Amended { .. } => {
                     texts.digests.push(decided.public_part)

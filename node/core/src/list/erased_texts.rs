@@ -1,7 +1,7 @@
 //! Which texts are erased, for a node that begins at a state and has not seen the commands that erased them.
 
 use crate::list::ballot::BallotState;
-use crate::list::publication::{Authority, Publication};
+use crate::list::publication::{DecidedBy, Publication};
 use crate::list::state::ListState;
 use crate::values::canonical::Hex32;
 
@@ -15,7 +15,7 @@ impl ListState {
         let texts =
             publications.filter_map(|bytes| Publication::from_bytes(bytes).ok()).filter_map(|publication| {
                 match (publication.event, publication.by) {
-                    (event, Authority::Ballot(decided)) if event.has_text_of_subject() => Some(decided.public_part),
+                    (event, DecidedBy::Ballot(decided)) if event.has_text_of_subject() => Some(decided.public_part),
                     _ => None,
                 }
             });

@@ -4,7 +4,7 @@
 use proptest::prelude::*;
 
 use super::*;
-use crate::list::{Authority, Choice, Decided, Publication, PublishedEvent, Refusal, Submission};
+use crate::list::{AdoptedBallot, Choice, DecidedBy, Publication, PublishedEvent, Refusal, Submission};
 use crate::members::member::MemberId;
 use crate::signatures::checkpoint::{Checkpoint, InvalidCheckpoint, SignedCheckpoint};
 use crate::signatures::merkle;
@@ -68,10 +68,10 @@ fn edit_leaf(publication: &mut ExportedPublication, edit: impl FnOnce(&mut Publi
     publication.leaf = String::from_utf8(leaf.to_bytes()).unwrap();
 }
 
-fn edit_decided(publication: &mut ExportedPublication, edit: impl FnOnce(&mut Decided)) {
+fn edit_decided(publication: &mut ExportedPublication, edit: impl FnOnce(&mut AdoptedBallot)) {
     edit_leaf(publication, |leaf| match &mut leaf.by {
-        Authority::Ballot(decided) => edit(decided),
-        Authority::Member(_) => panic!("no ballot decided this"),
+        DecidedBy::Ballot(decided) => edit(decided),
+        DecidedBy::Member(_) => panic!("no ballot decided this"),
     });
 }
 

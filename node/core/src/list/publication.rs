@@ -128,8 +128,8 @@ pub struct Consent {
 /// Why something is published.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
-pub enum Authority {
-    Ballot(Box<Decided>),
+pub enum DecidedBy {
+    Ballot(Box<AdoptedBallot>),
     /// One member alone.
     Member(Consent),
 }
@@ -137,7 +137,7 @@ pub enum Authority {
 /// A ballot that was adopted.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Decided {
+pub struct AdoptedBallot {
     /// The id: SHA-256 of the tabling payload.
     pub ballot: BallotId,
     /// The member that tabled it.
@@ -179,7 +179,7 @@ pub enum PublishedProcedure {
 #[serde(deny_unknown_fields)]
 pub struct Publication {
     pub event: PublishedEvent,
-    pub by: Authority,
+    pub by: DecidedBy,
     /// The list time.
     pub list_time: Timestamp,
 }

@@ -12,7 +12,7 @@ use crate::list::command_log::CommandLog;
 use crate::list::entry::{Entry, EntryStatus};
 use crate::list::entry_id::EntryId;
 use crate::list::liveness::Attestation;
-use crate::list::publication::{Authority, Publication};
+use crate::list::publication::{DecidedBy, Publication};
 use crate::list::used_ids::{UsedId, UsedIds};
 use crate::members::genesis::Genesis;
 use crate::members::member::MemberId;
@@ -382,8 +382,8 @@ impl ListState {
         let cause = self.cause_of(publication)?;
         let read = Publication::from_bytes(self.publication(publication)?).ok()?;
         Some(match read.by {
-            Authority::Member(consent) => Evidence { tabling: None, commands: vec![(cause, consent.command)] },
-            Authority::Ballot(decided) => {
+            DecidedBy::Member(consent) => Evidence { tabling: None, commands: vec![(cause, consent.command)] },
+            DecidedBy::Ballot(decided) => {
                 let ballot = self.ballots.get(&decided.ballot)?;
                 let mut commands = vec![(ballot.leaf, ballot.public_hash)];
                 for consent in &decided.consents {

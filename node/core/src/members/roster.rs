@@ -8,7 +8,7 @@ mod node_id;
 pub(crate) mod people;
 
 pub use self::kept::{InvalidKeptRoster, KeptRoster, roster_leaves};
-pub use self::keyring::{KeyUse, Keyring};
+pub use self::keyring::{Keyring, RegisteredKey};
 pub use self::members::{MemberState, MemberStatus, Roster, Voter, Voters};
 pub use self::node_id::{MAX_INCARNATION, member_of_node, node_id};
 pub use self::people::{InvalidPersonName, Person, PersonName};

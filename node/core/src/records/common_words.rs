@@ -3,12 +3,12 @@
 use serde_json::Value;
 
 use crate::records::proposal::Proposal;
-use crate::text::word_runs::{Division, Word, WordRuns, between_spaces};
+use crate::text::word_runs::{Tokenizer, Word, WordRuns, between_spaces};
 
 /// With this many equal words, it is hardly a coincidence.
 const RUN: usize = 8;
 /// The first finds `U.S.` for `US`, the second `nerve-agent` for `nerve agent`.
-const DIVISIONS: &[Division] = &[at_spaces, at_punctuation];
+const DIVISIONS: &[Tokenizer] = &[at_spaces, at_punctuation];
 
 /// The sequences of words that are both in the public part and in the assessment or the sources.
 pub fn common_words(proposal: &Proposal) -> WordRuns {

@@ -6,7 +6,7 @@ use crate::list::export::{
     ExportedAnnulments, ExportedCommands, ExportedPublication, ExportedText, ListExport, annulling_leaves,
 };
 use crate::list::{
-    AcceptedCommand, Authority, Ballot, BallotId, Choice, EntryId, Event, ListState, Motion, PublicText, Publication,
+    AcceptedCommand, Ballot, BallotId, Choice, DecidedBy, EntryId, Event, ListState, Motion, PublicText, Publication,
     Refusal, Submission,
 };
 use crate::members::genesis::Genesis;
@@ -210,7 +210,7 @@ impl History {
         let mut export = self.export(Depth::Public, cosigners);
         let last = export.publications.last_mut().expect("a publication");
         let mut publication = Publication::from_bytes(last.leaf.as_bytes()).expect("a publication");
-        if let Authority::Ballot(decided) = &mut publication.by {
+        if let DecidedBy::Ballot(decided) = &mut publication.by {
             decided.consents.truncate(consents);
         }
         last.leaf = String::from_utf8(publication.to_bytes()).expect("JSON");

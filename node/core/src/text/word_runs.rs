@@ -6,7 +6,7 @@ use std::ops::Range;
 /// A word in the form in which it is compared, and its place in the text, in bytes.
 pub type Word = (String, Range<usize>);
 /// One way to divide a text into words.
-pub type Division = fn(&str) -> Vec<Word>;
+pub type Tokenizer = fn(&str) -> Vec<Word>;
 
 /// In two versions of a text, sequences of at least this many equal words count as unchanged.
 const SAME_WORDS: usize = 3;
@@ -32,13 +32,13 @@ fn without_blanks(text: &str, place: Range<usize>) -> Option<Range<usize>> {
 pub struct WordRuns {
     length: usize,
     /// A sequence counts if any of these finds it.
-    divisions: &'static [Division],
+    divisions: &'static [Tokenizer],
     runs: HashSet<String>,
 }
 
 impl WordRuns {
     /// Collects every sequence of `length` words in these texts.
-    pub fn of<'a>(length: usize, divisions: &'static [Division], texts: impl IntoIterator<Item = &'a str>) -> Self {
+    pub fn of<'a>(length: usize, divisions: &'static [Tokenizer], texts: impl IntoIterator<Item = &'a str>) -> Self {
         let empty = Self { length, divisions, runs: HashSet::new() };
         let runs = texts.into_iter().flat_map(|text| empty.runs_in(text)).map(|(run, _)| run).collect();
         Self { runs, ..empty }

@@ -41,8 +41,8 @@ fn check(model: &Model, number: u64, bytes: &[u8]) -> Result<(), String> {
     let publication: Publication = serde_json::from_slice(bytes).map_err(|e| e.to_string())?;
     let (_, expected) = model.published.get(number as usize).ok_or("nothing was to be published")?;
     let (ballot, decided) = match (expected, publication.by) {
-        (Authority::Member(member), list::Authority::Member(by)) if *member == by.member => return Ok(()),
-        (Authority::Ballot(id), list::Authority::Ballot(decided)) if *id == decided.ballot => {
+        (Authority::Member(member), list::DecidedBy::Member(by)) if *member == by.member => return Ok(()),
+        (Authority::Ballot(id), list::DecidedBy::Ballot(decided)) if *id == decided.ballot => {
             (model.ballot(*id).ok_or("no such ballot")?, decided)
         }
         (expected, found) => return Err(format!("stands on {found:?}, not on {expected:?}")),

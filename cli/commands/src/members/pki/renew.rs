@@ -17,7 +17,7 @@ use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use comity_system::roster_files::read_row;
 
-use self::place::Place;
+use self::place::RenewableCertificate;
 use self::renewal::{Renewal, Rules, Status};
 use super::certificates::{current_files, is_pem};
 use super::console_authority;
@@ -137,11 +137,12 @@ fn places(
     local: Option<&LocalNode>,
     options: &RenewOptions,
     problems: &mut Vec<(String, String)>,
-) -> Result<BTreeMap<String, Vec<Place>>, Failure> {
+) -> Result<BTreeMap<String, Vec<RenewableCertificate>>, Failure> {
     let of_node = local.map(installed::places).unwrap_or_default();
-    let in_folder =
-        current_files(&options.folder.path())?.into_iter().filter_map(|path| Place::in_folder(&path).transpose());
-    let mut by_name: BTreeMap<String, Vec<Place>> = BTreeMap::new();
+    let in_folder = current_files(&options.folder.path())?
+        .into_iter()
+        .filter_map(|path| RenewableCertificate::in_folder(&path).transpose());
+    let mut by_name: BTreeMap<String, Vec<RenewableCertificate>> = BTreeMap::new();
     for place in of_node.into_iter().chain(in_folder) {
         match place {
             Ok(place) => {
@@ -161,7 +162,7 @@ fn places(
 fn of_browsers(folder: &Path, rules: &Rules, problems: &mut Vec<(String, String)>) -> Result<Vec<Renewal>, Failure> {
     let mut found = Vec::new();
     for path in entries(&folder.join(BROWSER_FOLDER))?.iter().filter(|path| is_pem(path)) {
-        match Place::in_folder(path) {
+        match RenewableCertificate::in_folder(path) {
             Ok(place) => found.extend(Renewal::plan(Vec::from_iter(place), rules)),
             Err(failure) => problems.push(("skipped".to_owned(), failure.to_string())),
         }

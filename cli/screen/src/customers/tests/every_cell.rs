@@ -86,7 +86,7 @@ proptest! {
         is_workbook in any::<bool>(),
     ) {
         let text = text.replace("{}", listed);
-        let alone = CustomerRow { parties: vec![Party::text(text.clone())], ..Default::default() };
+        let alone = CustomerRow { parties: vec![ScreenedParty::text(text.clone())], ..Default::default() };
         let due = records(vec![SCREENING.answer(alone)]);
         let has_names = |header: &str| ["Name", "Company", "Owner", "Kunde"].contains(&header);
         let usual = |header: &&str| if has_names(header) { "Helga Brandt" } else { "12" };
@@ -117,7 +117,7 @@ proptest! {
         has_declared_party in any::<bool>(),
     ) {
         let text = text.replace("{}", listed);
-        let alone = CustomerRow { parties: vec![Party::text(text.clone())], ..Default::default() };
+        let alone = CustomerRow { parties: vec![ScreenedParty::text(text.clone())], ..Default::default() };
         let due = records(vec![SCREENING.answer(alone)]);
         let mut columns = Vec::from_iter(headers.into_iter().zip([text.as_str()].into_iter().chain(others)));
         let mut map = Vec::new();

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::list::{
-    Authority, BallotState, Case, CaseId, Entry, EntryId, Motion, PublicText, Publication, PublishedEvent,
+    BallotState, Case, CaseId, DecidedBy, Entry, EntryId, Motion, PublicText, Publication, PublishedEvent,
 };
 use comity_core::official::same_subject::{Mention, NameDigests};
 use comity_core::records::proposal::PublicPart;
@@ -104,7 +104,7 @@ impl BallotReader {
                     let mut events = later.filter_map(|bytes| Publication::from_bytes(bytes).ok());
                     let is_kept = |it: Publication| {
                         matches!(it.event, PublishedEvent::Reviewed { .. })
-                            && matches!(it.by, Authority::Member(by) if by.member == entry.proposer)
+                            && matches!(it.by, DecidedBy::Member(by) if by.member == entry.proposer)
                     };
                     (!events.any(is_kept)).then_some(entry.public_part)
                 });

@@ -18,7 +18,7 @@ use crate::action::ApprovalRequest;
 use crate::boxed::boxed;
 use crate::error::AppError;
 use crate::plan::PlanContext;
-use crate::policies::releases::{Inactive, ProposedChange};
+use crate::policies::releases::{InactivePartyRule, ProposedChange};
 use crate::records::ensure_not_taken_back;
 use crate::records::sharing::RecordSharing;
 
@@ -88,8 +88,10 @@ impl RecordSharing {
         let seen = self.ensure_shareable(author, records, &parties, until).await?;
         let records: Vec<RecordId> = seen.iter().map(|row| row.id).collect();
         let proposed = ProposedChange::Share(Share { until, granted: false });
-        let mut reached =
-            self.policies.preview_releases(author, &parties, &records, proposed, Inactive::GetsNothing).await?;
+        let mut reached = self
+            .policies
+            .preview_releases(author, &parties, &records, proposed, InactivePartyRule::GetsNothing)
+            .await?;
         for record in seen.iter().filter(|row| self.cautions.ensure_may_leave(row).is_err()).map(|row| row.id) {
             let missing = match self.store.records().was_withdrawn(record) {
                 true => [Obstacle::Withdrawn { record }],

@@ -11,7 +11,7 @@ use crate::records::visibility::RecordVisibility;
 
 /// What is known of an approval's records at its request, at its decision, and now.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Basis {
+pub(crate) struct ApprovalBasis {
     /// When the approval was decided or expired.
     pub(crate) closed: Option<Timestamp>,
     /// The version of each record that the action names, or else the one that it had at the decision.
@@ -24,7 +24,7 @@ pub(crate) struct Basis {
     unknown: Vec<RecordId>,
 }
 
-impl Basis {
+impl ApprovalBasis {
     /// A marking that covers all of them, if there are any.
     pub(crate) fn marking(&self) -> Option<Marking> {
         self.markings.iter().map(|(_, marking, _)| marking.clone()).reduce(|all, next| all.combine(&next))
@@ -32,7 +32,7 @@ impl Basis {
 }
 
 impl RecordVisibility {
-    pub(crate) async fn basis_of(&self, approval: &Approval, action: &Action) -> Result<Basis, AppError> {
+    pub(crate) async fn basis_of(&self, approval: &Approval, action: &Action) -> Result<ApprovalBasis, AppError> {
         let (mut records, mut only) = (action.records(), None);
         if let Action::Recall(RecallAction::CannotComply { recall, .. }) = action {
             let recalls = self.store.received_recalls().list(Some(*recall), 1).await.map_err(InternalError::Store)?;
@@ -43,7 +43,7 @@ impl RecordVisibility {
         }
         let histories = self.store.markings().histories(&records).await.map_err(InternalError::Store)?;
         let closed = approval.closed(comity_system::now());
-        let mut basis = Basis { closed, decided: action.versions(), ..Basis::default() };
+        let mut basis = ApprovalBasis { closed, decided: action.versions(), ..ApprovalBasis::default() };
         let contained = action.marking();
         basis.markings.extend(contained.map(|(of, marking)| (of, marking.clone(), approval.created)));
         for record in records {
@@ -87,7 +87,7 @@ impl RecordVisibility {
     }
 
     /// The records for one of whose markings a person is not cleared.
-    fn hidden_in(&self, person: &SpiffeId, basis: &Basis) -> impl Iterator<Item = RecordId> {
+    fn hidden_in(&self, person: &SpiffeId, basis: &ApprovalBasis) -> impl Iterator<Item = RecordId> {
         let markings = basis.markings.iter();
         let hidden =
             markings.filter(move |(of, marking, at)| !self.policies.is_cleared(person, of.originator(), marking, *at));
@@ -102,7 +102,7 @@ impl RecordVisibility {
         person: &SpiffeId,
         approval: &Approval,
         action: &Action,
-    ) -> Result<Option<Basis>, AppError> {
+    ) -> Result<Option<ApprovalBasis>, AppError> {
         let has_role = match person.role() {
             Role::Approver => true,
             // Operators may read neither policies, nor the table of people, nor the pinned keys.

@@ -1,7 +1,7 @@
 //! The history of an entry, the newest change last, with the changes of its text.
 
 use comity_client::answer::TextHistory;
-use comity_core::list::{Authority, EntryId, PublishedEvent};
+use comity_core::list::{DecidedBy, EntryId, PublishedEvent};
 
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
@@ -80,10 +80,10 @@ fn event(language: Language, event: &PublishedEvent) -> Cell {
     })
 }
 
-fn by(language: Language, by: &Authority) -> Cell {
+fn by(language: Language, by: &DecidedBy) -> Cell {
     match by {
-        Authority::Member(consent) => Cell::from(language.member(consent.member.as_str())),
-        Authority::Ballot(decided) => {
+        DecidedBy::Member(consent) => Cell::from(language.member(consent.member.as_str())),
+        DecidedBy::Ballot(decided) => {
             Cell::from(fill(Words::of(language).members, &[&language.of_state(decided.proposer.as_str())]))
         }
     }

@@ -12,7 +12,7 @@ use crate::list::command::{
 };
 use crate::list::consequence::{BallotAnswer, Consequence, Hypothesis};
 use crate::list::entry_id::EntryId;
-use crate::list::publication::{Authority, Consent, Decided, Publication};
+use crate::list::publication::{AdoptedBallot, Consent, DecidedBy, Publication};
 use crate::list::refusal::Refusal;
 use crate::list::state::{Event, ListState};
 use crate::list::verdict::Verdict;
@@ -208,11 +208,11 @@ impl ListState {
         found
     }
 
-    fn decision(&self, event: &Event) -> Option<Box<Decided>> {
+    fn decision(&self, event: &Event) -> Option<Box<AdoptedBallot>> {
         let Event::Published(leaf) = event else { return None };
         match Publication::from_bytes(self.publication(*leaf)?).ok()?.by {
-            Authority::Ballot(decided) => Some(decided),
-            Authority::Member(_) => None,
+            DecidedBy::Ballot(decided) => Some(decided),
+            DecidedBy::Member(_) => None,
         }
     }
 }

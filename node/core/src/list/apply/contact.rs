@@ -2,7 +2,7 @@
 
 use crate::list::apply::Step;
 use crate::list::command::ChangeContact;
-use crate::list::publication::{Authority, PublishedEvent};
+use crate::list::publication::{DecidedBy, PublishedEvent};
 use crate::list::refusal::Refusal;
 use crate::list::state::ListState;
 
@@ -17,7 +17,7 @@ impl ListState {
         // Nothing is refused after this line.
         standing.row.contact = Some(contact.clone());
         self.roster_changed(step);
-        let by = Authority::Member(step.consent(member));
+        let by = DecidedBy::Member(step.consent(member));
         self.publish(PublishedEvent::ContactChanged { member, contact: contact.clone() }, by, step);
         Ok(())
     }

@@ -9,7 +9,7 @@ use crate::list::command::{Choice, Ground, Motion, ReplacedKeys};
 use crate::list::entry::{Entry, EntryStatus};
 use crate::list::entry_id::EntryId;
 use crate::list::publication::{
-    Authority, Consent, Decided, Publication, PublishedEvent, PublishedMember, PublishedProcedure,
+    AdoptedBallot, Consent, DecidedBy, Publication, PublishedEvent, PublishedMember, PublishedProcedure,
 };
 use crate::list::state::{Event, ListState};
 use crate::members::calendar::months_after;
@@ -192,7 +192,7 @@ impl ListState {
         let histories = self.merged_into(id).into_iter().filter_map(|id| self.entries.get(id));
         let read = histories.flat_map(|entry| self.publications_of(entry));
         read.filter_map(|publication| match (publication.event, publication.by) {
-            (event, Authority::Ballot(decided_by)) if event.has_text_of_subject() => Some(decided.public_part),
+            (event, DecidedBy::Ballot(decided)) if event.has_text_of_subject() => Some(decided.public_part),
             _ => None,
         })
         .collect()
@@ -262,7 +262,7 @@ impl ListState {
 }
 
 /// The part of an adopted ballot that is published.
-fn decided_by(ballot: &Ballot) -> Authority {
+fn decided_by(ballot: &Ballot) -> DecidedBy {
     let yes = ballot.votes.iter().filter(|(_, vote)| vote.choice == Choice::Yes);
     let consents = yes.map(|(member, vote)| Consent { member: *member, command: vote.public_hash }).collect();
     let (mut silent, mut absent) = (Vec::new(), Vec::new());
@@ -285,7 +285,7 @@ fn decided_by(ballot: &Ballot) -> Authority {
             PublishedProcedure::Rule(Rule::NoObjection(silence.rule))
         }
     };
-    Authority::Ballot(Box::new(Decided {
+    DecidedBy::Ballot(Box::new(AdoptedBallot {
         ballot: ballot.id,
         proposer: ballot.proposer,
         public_part: ballot.public_part,

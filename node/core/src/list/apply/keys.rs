@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use crate::list::apply::Step;
 use crate::list::command::{EnrollPerson, RequireSignatures, RevokeKeys, RevokePerson, RotateKeys};
-use crate::list::publication::{Authority, Consent, PublishedEvent, PublishedMember};
+use crate::list::publication::{Consent, DecidedBy, PublishedEvent, PublishedMember};
 use crate::list::refusal::Refusal;
 use crate::list::state::ListState;
 use crate::members::member::MemberId;
@@ -45,7 +45,7 @@ impl ListState {
         self.roster_changed(step);
         // Authorities and endpoints are not published: nobody needs them to verify the public log.
         if keys_change {
-            let by = Authority::Member(step.consent(rotate.member));
+            let by = DecidedBy::Member(step.consent(rotate.member));
             self.publish(PublishedEvent::KeysRotated { member: published }, by, step);
         }
         Ok(())
@@ -69,7 +69,7 @@ impl ListState {
             self.mark_absent(member);
         }
         self.roster_changed(step);
-        let by = Authority::Member(Consent { member, command: step.checked.leaf_hash() });
+        let by = DecidedBy::Member(Consent { member, command: step.checked.leaf_hash() });
         self.publish(PublishedEvent::KeysRevoked { member, decision, node }, by, step);
         Ok(())
     }

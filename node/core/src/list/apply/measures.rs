@@ -3,7 +3,7 @@
 use crate::list::apply::Step;
 use crate::list::command::{AttachMeasure, EndMeasure, Review};
 use crate::list::entry::{AttachedMeasure, Entry, EntryStatus};
-use crate::list::publication::{Authority, PublishedEvent};
+use crate::list::publication::{DecidedBy, PublishedEvent};
 use crate::list::refusal::Refusal;
 use crate::list::state::ListState;
 use crate::members::calendar::months_after;
@@ -40,7 +40,7 @@ impl ListState {
             entry.measures.push(AttachedMeasure { member, measure, attached_at, ended: None });
         }
         let event = PublishedEvent::MeasureAttached { entry: id.clone(), measure: measure.clone() };
-        self.publish(event, Authority::Member(step.consent(*member)), step);
+        self.publish(event, DecidedBy::Member(step.consent(*member)), step);
         Ok(())
     }
 
@@ -66,7 +66,7 @@ impl ListState {
         // Nothing is refused after this line.
         attached.ended = Some(*ended);
         let event = PublishedEvent::MeasureEnded { entry: id.clone(), measure: measure.clone(), ended: *ended };
-        self.publish(event, Authority::Member(step.consent(*member)), step);
+        self.publish(event, DecidedBy::Member(step.consent(*member)), step);
         Ok(())
     }
 
@@ -77,7 +77,7 @@ impl ListState {
             entry.review_due = due;
         }
         let event = PublishedEvent::Reviewed { entry: review.entry.clone() };
-        self.publish(event, Authority::Member(step.consent(review.member)), step);
+        self.publish(event, DecidedBy::Member(step.consent(review.member)), step);
         Ok(())
     }
 }

@@ -18,7 +18,7 @@ use std::sync::Arc;
 
 use crate::list::apply::Step;
 use crate::list::command::ReplaceNode;
-use crate::list::publication::{Authority, Consent, PublishedEvent, PublishedMember};
+use crate::list::publication::{Consent, DecidedBy, PublishedEvent, PublishedMember};
 use crate::list::refusal::Refusal;
 use crate::list::state::ListState;
 use crate::members::roster::MAX_INCARNATION;
@@ -59,7 +59,7 @@ impl ListState {
         self.attested.remove(&member);
         self.mark_absent(member);
         self.roster_changed(step);
-        let by = Authority::Member(Consent { member, command: step.checked.public_hash(&recovery_key) });
+        let by = DecidedBy::Member(Consent { member, command: step.checked.public_hash(&recovery_key) });
         self.publish(PublishedEvent::NodeReplaced { member: published }, by, step);
         Ok(())
     }

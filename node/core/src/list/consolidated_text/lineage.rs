@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::list::consolidated_text::followed::FollowedText;
 use crate::list::consolidated_text::text::ConsolidatedText;
-use crate::list::{Authority, Entry, EntryId, ListState, Mergers, Publication, PublishedEvent};
+use crate::list::{DecidedBy, Entry, EntryId, ListState, Mergers, Publication, PublishedEvent};
 use crate::records::proposal::PublicPart;
 use crate::values::canonical::Hex32;
 
@@ -58,7 +58,7 @@ fn decisions_on(list: &ListState, entry: &Entry) -> Vec<(u64, (PublishedEvent, O
     let mut decisions = Vec::new();
     for (leaf, Publication { event, by, .. }) in entry.history.iter().copied().zip(list.publications_of(entry)) {
         match (&event, by) {
-            (PublishedEvent::Listed { .. } | PublishedEvent::Amended { .. }, Authority::Ballot(decided)) => {
+            (PublishedEvent::Listed { .. } | PublishedEvent::Amended { .. }, DecidedBy::Ballot(decided)) => {
                 decisions.push((leaf, (event, Some(decided.public_part).filter(|text| !erased.contains(text)))));
             }
             (PublishedEvent::Merged { .. }, _) => decisions.push((leaf, (event, None))),

@@ -13,7 +13,7 @@ use crate::list::export::entries::PublicList;
 use crate::list::export::format::ExportedAnnulments;
 use crate::list::export::public_roster::PublicRoster;
 use crate::list::export::unproven::UnprovenExport;
-use crate::list::{Authority, Decided, EntryId, ListState, Publication, PublishedEvent, PublishedProcedure};
+use crate::list::{AdoptedBallot, DecidedBy, EntryId, ListState, Publication, PublishedEvent, PublishedProcedure};
 use crate::members::genesis::Genesis;
 
 /// The leaves of the public log after the first `agreed` ones that annul entries among those, and the leaves that are needed to check them:
@@ -23,7 +23,7 @@ pub fn annulling_leaves(state: &ListState, agreed: u64) -> Vec<u64> {
     let later: Vec<(u64, Publication)> = (agreed..state.public_log().size()).filter_map(read).collect();
     let (mut annulled, mut by_measures) = (BTreeSet::new(), BTreeSet::new());
     for (_, publication) in &later {
-        if let (PublishedEvent::Delisted { entry, ground }, Authority::Ballot(decided)) =
+        if let (PublishedEvent::Delisted { entry, ground }, DecidedBy::Ballot(decided)) =
             (&publication.event, &publication.by)
         {
             annulled.extend(ground.annuls().then_some(entry));
@@ -77,7 +77,7 @@ pub fn annulling_leaves(state: &ListState, agreed: u64) -> Vec<u64> {
 }
 
 /// Another member than an entry's proposer can use reverse silence only after all measures have ended.
-fn depends_on_measures(state: &ListState, entry: &EntryId, decided: &Decided) -> bool {
+fn depends_on_measures(state: &ListState, entry: &EntryId, decided: &AdoptedBallot) -> bool {
     !matches!(decided.procedure, PublishedProcedure::Rule(_))
         && state.entry(entry).is_some_and(|entry| entry.proposer != decided.proposer)
 }

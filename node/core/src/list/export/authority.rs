@@ -6,8 +6,8 @@ use crate::list::export::entries::{PublicList, PublishedStatus};
 use crate::list::export::format::{ExportedPublication, ExportedText};
 use crate::list::export::public_roster::PublicRoster;
 use crate::list::{
-    Authority, CheckedCommand, Choice, Command, Consent, Decided, Motion, Publication, PublishedEvent, PublishedMember,
-    PublishedProcedure, Statement, check_for_replay, public_part_digest,
+    AdoptedBallot, CheckedCommand, Choice, Command, Consent, DecidedBy, Motion, Publication, PublishedEvent,
+    PublishedMember, PublishedProcedure, Statement, check_for_replay, public_part_digest,
 };
 use crate::members::member::MemberId;
 use crate::members::rule::Rule;
@@ -25,11 +25,11 @@ pub(super) struct Proof<'a> {
 impl Proof<'_> {
     pub(super) fn check(&self, publication: &Publication, exported: &ExportedPublication) -> Result<(), String> {
         match &publication.by {
-            Authority::Member(_) if exported.text.is_some() => {
+            DecidedBy::Member(_) if exported.text.is_some() => {
                 Err("a text stands beside what no ballot decided".into())
             }
-            Authority::Member(consent) => self.by_member(&publication.event, consent, &exported.evidence),
-            Authority::Ballot(decided) => {
+            DecidedBy::Member(consent) => self.by_member(&publication.event, consent, &exported.evidence),
+            DecidedBy::Ballot(decided) => {
                 let motion = self.by_ballot(&publication.event, decided, &exported.evidence)?;
                 match &exported.text {
                     Some(text) => check_text(text, decided, &motion),
@@ -44,8 +44,8 @@ impl Proof<'_> {
     /// The same, for a publication that is exported without its text.
     pub(super) fn check_commands(&self, publication: &Publication, evidence: &[String]) -> Result<(), String> {
         match &publication.by {
-            Authority::Member(consent) => self.by_member(&publication.event, consent, evidence),
-            Authority::Ballot(decided) => self.by_ballot(&publication.event, decided, evidence).map(drop),
+            DecidedBy::Member(consent) => self.by_member(&publication.event, consent, evidence),
+            DecidedBy::Ballot(decided) => self.by_ballot(&publication.event, decided, evidence).map(drop),
         }
     }
 
@@ -120,7 +120,12 @@ impl Proof<'_> {
     }
 
     /// Returns the motion that was adopted.
-    fn by_ballot(&self, event: &PublishedEvent, decided: &Decided, evidence: &[String]) -> Result<Motion, String> {
+    fn by_ballot(
+        &self,
+        event: &PublishedEvent,
+        decided: &AdoptedBallot,
+        evidence: &[String],
+    ) -> Result<Motion, String> {
         let expected = 1 + decided.consents.len() + decided.silent.len();
         let [tabling, rest @ ..] = evidence else { return Err("its tabling is missing".into()) };
         if evidence.len() != expected {
@@ -200,7 +205,7 @@ impl Proof<'_> {
         }
     }
 
-    fn tabling(&self, envelope: &str, decided: &Decided) -> Result<Motion, String> {
+    fn tabling(&self, envelope: &str, decided: &AdoptedBallot) -> Result<Motion, String> {
         let checked = check_for_replay(self.federation, envelope.as_bytes()).map_err(|e| format!("tabling: {e}"))?;
         let Command::Table(table) = checked.command() else {
             return Err("it was not tabled by the command that it names".into());
@@ -224,7 +229,7 @@ impl Proof<'_> {
     fn enough(
         &self,
         event: &PublishedEvent,
-        decided: &Decided,
+        decided: &AdoptedBallot,
         motion: &Motion,
         consents: &BTreeSet<MemberId>,
         silent: &BTreeSet<MemberId>,
@@ -287,7 +292,7 @@ impl Proof<'_> {
         }
     }
 
-    fn is_for_reverse_silence(&self, event: &PublishedEvent, decided: &Decided) -> bool {
+    fn is_for_reverse_silence(&self, event: &PublishedEvent, decided: &AdoptedBallot) -> bool {
         matches!(event, PublishedEvent::Delisted { .. })
             && event.entry().and_then(|id| self.list.get(id)).is_some_and(|entry| {
                 entry.proposer == decided.proposer
@@ -298,7 +303,7 @@ impl Proof<'_> {
 
 /// From version 2 of the rules on, absent members do not consent. So at least one other member must be left that may have consented,
 /// unless there are no others.
-fn somebody_agreed(decided: &Decided, electorate: &BTreeSet<MemberId>, consents: &BTreeSet<MemberId>) -> bool {
+fn somebody_agreed(decided: &AdoptedBallot, electorate: &BTreeSet<MemberId>, consents: &BTreeSet<MemberId>) -> bool {
     let absent: BTreeSet<MemberId> = decided.absent.iter().copied().collect();
     let mut others = electorate.iter().filter(|member| **member != decided.proposer).peekable();
     let alone = others.peek().is_none();
@@ -308,7 +313,7 @@ fn somebody_agreed(decided: &Decided, electorate: &BTreeSet<MemberId>, consents:
             && (alone || others.any(|member| !absent.contains(member)))
 }
 
-fn check_text(text: &ExportedText, decided: &Decided, motion: &Motion) -> Result<(), String> {
+fn check_text(text: &ExportedText, decided: &AdoptedBallot, motion: &Motion) -> Result<(), String> {
     if public_part_digest(text.salt, text.text.as_bytes()) != decided.public_part {
         return Err("the text is not the one that was agreed".into());
     }

@@ -6,7 +6,7 @@ use crate::list::consolidated_text::{ConsolidatedText, FollowedText};
 use crate::list::export::format::ExportedText;
 use crate::list::export::unproven::UnprovenExport;
 use crate::list::{
-    Authority, BallotId, EntryId, EntryTexts, Ground, ListState, Measure, Mergers, Publication, PublishedEvent,
+    BallotId, DecidedBy, EntryId, EntryTexts, Ground, ListState, Measure, Mergers, Publication, PublishedEvent,
     Refusal, Statement,
 };
 use crate::members::genesis::Genesis;
@@ -150,7 +150,7 @@ impl PublicList {
         if publication.list_time < self.list_time {
             return Err(format!("it is dated {}, before {}", publication.list_time, self.list_time));
         }
-        if let Authority::Ballot(decided) = &publication.by
+        if let DecidedBy::Ballot(decided) = &publication.by
             && !self.ballots.insert(decided.ballot)
         {
             return Err(format!("ballot {} was published before", decided.ballot));
@@ -161,7 +161,7 @@ impl PublicList {
             PublishedEvent::Listed { entry } => self.listed(entry, publication, part)?,
             PublishedEvent::Amended { entry } => self.on_the_list(entry)?.text.replace(part),
             PublishedEvent::Delisted { entry, ground } => {
-                let may_follow = matches!(&publication.by, Authority::Ballot(it) if it.rules_version >= 4);
+                let may_follow = matches!(&publication.by, DecidedBy::Ballot(it) if it.rules_version >= 4);
                 let status = PublishedStatus::Delisted(*ground);
                 match self.entries.get_mut(entry).filter(|it| it.status.is_only_delisted()) {
                     Some(former) if may_follow && ground.annuls() => former.status = status,
@@ -260,7 +260,7 @@ impl PublicList {
     }
 
     fn listed(&mut self, id: &EntryId, publication: &Publication, part: Option<PublicPart>) -> Result<(), String> {
-        let Authority::Ballot(decided) = &publication.by else { return Err("no ballot listed it".into()) };
+        let DecidedBy::Ballot(decided) = &publication.by else { return Err("no ballot listed it".into()) };
         let year = publication.list_time.year();
         let number = self.numbers.entry(year).or_default();
         *number = number.saturating_add(1);
@@ -377,7 +377,7 @@ impl PublicList {
 
 fn member_of(publication: &Publication) -> Result<MemberId, String> {
     match &publication.by {
-        Authority::Member(consent) => Ok(consent.member),
-        Authority::Ballot(_) => Err("a measure is a member's own".into()),
+        DecidedBy::Member(consent) => Ok(consent.member),
+        DecidedBy::Ballot(_) => Err("a measure is a member's own".into()),
     }
 }

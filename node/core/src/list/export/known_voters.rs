@@ -13,7 +13,7 @@ use crate::list::export::known_signers::{KnownAs, KnownSigners, SignedPart};
 use crate::list::export::list_digest::ListDigest;
 use crate::list::export::public_roster::PublicRoster;
 use crate::list::export::unproven::UnprovenExport;
-use crate::list::{Authority, EntryId, ListState, Publication, PublishedEvent};
+use crate::list::{DecidedBy, EntryId, ListState, Publication, PublishedEvent};
 use crate::members::member::MemberId;
 use crate::signatures::dsse::Envelope;
 use crate::signatures::merkle::Frontier;
@@ -220,7 +220,7 @@ impl KnownVoters {
         let (log, mut counts) = (state.public_log(), Vec::new());
         for leaf in agreed..log.size() {
             let publication = state.publication(leaf).and_then(|bytes| Publication::from_bytes(bytes).ok());
-            if let Some(Publication { event, by: Authority::Ballot(decided), .. }) = publication
+            if let Some(Publication { event, by: DecidedBy::Ballot(decided), .. }) = publication
                 && event.entry().is_none()
             {
                 let removes = matches!(event, PublishedEvent::Suspended { .. } | PublishedEvent::Expelled { .. });

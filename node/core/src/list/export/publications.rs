@@ -14,7 +14,7 @@ use crate::list::export::list_digest::ListDigest;
 use crate::list::export::public_roster::PublicRoster;
 use crate::list::export::unproven::UnprovenExport;
 use crate::list::export::verified::VerifiedList;
-use crate::list::{Authority, Publication, PublishedEvent, PublishedProcedure};
+use crate::list::{DecidedBy, Publication, PublishedEvent, PublishedProcedure};
 use crate::members::genesis::Genesis;
 use crate::members::member::MemberId;
 use crate::members::roster::Voters;
@@ -165,5 +165,5 @@ impl Publications {
 }
 
 fn is_by_silence(publication: &Publication) -> bool {
-    matches!(&publication.by, Authority::Ballot(decided) if matches!(decided.procedure, PublishedProcedure::Rule(Rule::NoObjection(_))))
+    matches!(&publication.by, DecidedBy::Ballot(decided) if matches!(decided.procedure, PublishedProcedure::Rule(Rule::NoObjection(_))))
 }

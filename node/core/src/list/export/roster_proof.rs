@@ -13,7 +13,7 @@ use crate::list::export::cosignatures::cosigners_of;
 use crate::list::export::entries::PublicList;
 use crate::list::export::format::ExportedPublication;
 use crate::list::export::public_roster::PublicRoster;
-use crate::list::{Authority, Decided, Publication, PublishedEvent};
+use crate::list::{AdoptedBallot, DecidedBy, Publication, PublishedEvent};
 use crate::members::genesis::Genesis;
 use crate::members::member::MemberId;
 use crate::members::roster::kept::RosterPublications;
@@ -114,11 +114,11 @@ impl RosterProof {
         proof.check_commands(&publication, &exported.evidence).map_err(fail)?;
         self.list.follow(number, &publication, None).map_err(fail)?;
         match &publication.by {
-            Authority::Member(consent) if !self.commands.insert(consent.command) => {
+            DecidedBy::Member(consent) if !self.commands.insert(consent.command) => {
                 return Err(fail("its command was published before".into()));
             }
-            Authority::Ballot(decided) if number >= self.known_size() => self.check_votes(decided, &publication.event),
-            Authority::Member(_) | Authority::Ballot(_) => {}
+            DecidedBy::Ballot(decided) if number >= self.known_size() => self.check_votes(decided, &publication.event),
+            DecidedBy::Member(_) | DecidedBy::Ballot(_) => {}
         }
         self.roster.follow(&publication.event);
         self.log.push(Publication::leaf_hash(exported.leaf.as_bytes()));
@@ -159,7 +159,7 @@ impl RosterProof {
     }
 
     /// A ballot has enough votes if more than a third of the voters before it, or of the known ones, voted yes. Then an honest one did.
-    fn check_votes(&mut self, decided: &Decided, event: &PublishedEvent) {
+    fn check_votes(&mut self, decided: &AdoptedBallot, event: &PublishedEvent) {
         let has_enough = |voters: &Voters| {
             3 * decided.consents.iter().filter(|consent| voters.contains_key(&consent.member)).count() > voters.len()
         };

@@ -7,7 +7,7 @@ use proptest::prelude::*;
 use super::attempts::RULES;
 use super::{au, ca, de, fr};
 use crate::list::{
-    Authority, BallotAnswer, BallotId, BallotOutcome, BallotState, Choice, Consequence, EntryId, Event, Ground,
+    BallotAnswer, BallotId, BallotOutcome, BallotState, Choice, Consequence, DecidedBy, EntryId, Event, Ground,
     Hypothesis, Motion, Publication, Submission,
 };
 use crate::members::member::MemberId;
@@ -68,7 +68,7 @@ fn observed(history: &History, id: BallotId, member: MemberId, events: &[Event])
         effects.extend((!members.is_empty()).then_some(Consequence::MeasuresRemain { members }));
     }
     let published = Publication::from_bytes(state.publication(state.public_log().size() - 1).unwrap()).unwrap();
-    let Authority::Ballot(decided) = published.by else { panic!("the last publication is not of a ballot") };
+    let DecidedBy::Ballot(decided) = published.by else { panic!("the last publication is not of a ballot") };
     assert_eq!(decided.ballot, id);
     effects.push(if ballot.motion.has_subject() {
         Consequence::TextPublished

@@ -12,7 +12,7 @@ use super::stored_state::check_restored;
 use super::world::{End, World};
 use crate::list::export::{KnownVoterRule, ListExport, UnprovenExport, in_memory};
 use crate::list::{
-    AcceptedCommand, Authority, BallotState, Choice, EntryStatus, Event, Ground, ListState, Publication,
+    AcceptedCommand, BallotState, Choice, DecidedBy, EntryStatus, Event, Ground, ListState, Publication,
     PublishedEvent, PublishedProcedure, Refusal, Rejection,
 };
 use crate::members::genesis::Genesis;
@@ -118,7 +118,7 @@ fn check_consents(history: &History) -> Result<(), TestCaseError> {
         let bytes = history.state.publication(leaf).unwrap();
         let publication = Publication::from_bytes(bytes).unwrap();
         prop_assert_eq!(publication.to_bytes(), bytes);
-        let Authority::Ballot(decided) = publication.by else { continue };
+        let DecidedBy::Ballot(decided) = publication.by else { continue };
         let all = decided.electorate.len();
         let yes = decided.consents.len();
         match decided.procedure {

@@ -1,7 +1,7 @@
 //! The effects of accepted commands: adoption, rejection, replaced votes, numbers, list time, replay.
 
 use super::{au, ca, de, four, fr};
-use crate::list::{Authority, BallotState, Choice, Event, Publication, Rejection, check_for_replay};
+use crate::list::{BallotState, Choice, DecidedBy, Event, Publication, Rejection, check_for_replay};
 use crate::signatures::merkle;
 use crate::testing::{Federation, History, Snapshot, member};
 use crate::values::timestamp::Timestamp;
@@ -27,7 +27,7 @@ fn a_ballot_is_adopted_by_the_last_yes_that_it_needs() {
     let leaf = history.state.publication(0).unwrap();
     let publication: Publication = crate::values::canonical::from_slice(leaf).unwrap();
     let ballot = history.ballot(ballot);
-    let Authority::Ballot(decided) = &publication.by else { panic!("no ballot listed it") };
+    let DecidedBy::Ballot(decided) = &publication.by else { panic!("no ballot listed it") };
     assert_eq!(decided.consents.len(), 3);
     for consent in &decided.consents {
         let vote = &ballot.votes[&consent.member];

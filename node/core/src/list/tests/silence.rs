@@ -102,7 +102,7 @@ fn absent_members_are_named_and_not_counted() {
     history.until("2026-12-07T17:00:00Z");
     assert!(adopted(&history, ballot));
     let leaf = Publication::from_bytes(history.state.publication(0).unwrap()).unwrap();
-    let crate::list::Authority::Ballot(decided) = leaf.by else { panic!() };
+    let crate::list::DecidedBy::Ballot(decided) = leaf.by else { panic!() };
     assert_eq!((decided.absent, decided.consents.len()), (vec![au()], 0));
     assert_eq!(decided.silent.iter().map(|c| c.member).collect::<Vec<_>>(), [ca(), de(), fr()]);
     assert!(matches!(decided.procedure, PublishedProcedure::Rule(_)));

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::keyring::{KeyUse, Keyring};
+use super::keyring::{Keyring, RegisteredKey};
 use super::members::{MemberState, Roster, voters_of};
 use crate::list::{ListState, Publication};
 use crate::members::genesis::Genesis;
@@ -78,7 +78,7 @@ impl KeptRoster {
     pub fn for_recipients(list: &ListState) -> Self {
         let mut roster = list.roster().clone();
         roster.members.values_mut().for_each(|standing| standing.people.clear());
-        let is_in_row = |known: &KeyUse| {
+        let is_in_row = |known: &RegisteredKey| {
             roster
                 .get(known.member)
                 .is_some_and(|standing| standing.row.keys().iter().any(|(_, key)| *key == known.key))
@@ -160,7 +160,7 @@ struct Document {
     version: u64,
     rules: Rules,
     members: Vec<MemberState>,
-    keys: Vec<KeyUse>,
+    keys: Vec<RegisteredKey>,
     domains: BTreeMap<TrustDomain, MemberId>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     publications: Option<RosterPublications>,

@@ -12,7 +12,7 @@ use crate::signatures::dsse::{KeyId, PublicKey};
 /// A key and its owner.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct KeyUse {
+pub struct RegisteredKey {
     pub member: MemberId,
     pub key: PublicKey,
     /// Whether the key belongs to the member's node, which signs attestations, cosignatures and checkpoints of its access log.
@@ -21,10 +21,10 @@ pub struct KeyUse {
 
 /// Every key that was ever in the roster.
 #[derive(Debug, Clone, Default)]
-pub struct Keyring(BTreeMap<KeyId, KeyUse>);
+pub struct Keyring(BTreeMap<KeyId, RegisteredKey>);
 
 impl Keyring {
-    pub fn get(&self, id: KeyId) -> Option<&KeyUse> {
+    pub fn get(&self, id: KeyId) -> Option<&RegisteredKey> {
         self.0.get(&id)
     }
 
@@ -39,28 +39,28 @@ impl Keyring {
         self.0.values().filter(move |known| known.member == member && known.is_node_key).map(|known| &known.key)
     }
 
-    pub(super) fn iter(&self) -> impl Iterator<Item = &KeyUse> {
+    pub(super) fn iter(&self) -> impl Iterator<Item = &RegisteredKey> {
         self.0.values()
     }
 
     /// Adds the key of one of a member's people.
     pub(crate) fn add(&mut self, member: MemberId, key: PublicKey) {
-        self.insert(KeyUse { member, key, is_node_key: false });
+        self.insert(RegisteredKey { member, key, is_node_key: false });
     }
 
     pub(crate) fn add_row(&mut self, row: &RosterMember) {
         for (_, key) in row.keys() {
-            self.insert(KeyUse { member: row.member, key, is_node_key: key == row.node_key });
+            self.insert(RegisteredKey { member: row.member, key, is_node_key: key == row.node_key });
         }
     }
 
-    fn insert(&mut self, known: KeyUse) {
+    fn insert(&mut self, known: RegisteredKey) {
         self.0.entry(KeyId::of(&known.key.0)).or_insert(known);
     }
 }
 
-impl FromIterator<KeyUse> for Keyring {
-    fn from_iter<T: IntoIterator<Item = KeyUse>>(keys: T) -> Self {
+impl FromIterator<RegisteredKey> for Keyring {
+    fn from_iter<T: IntoIterator<Item = RegisteredKey>>(keys: T) -> Self {
         let mut keyring = Self::default();
         keys.into_iter().for_each(|known| keyring.insert(known));
         keyring

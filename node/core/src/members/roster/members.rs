@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::keyring::{KeyUse, Keyring};
+use super::keyring::{Keyring, RegisteredKey};
 use super::node_id::node_id;
 use super::people::{Person, PersonName};
 use crate::members::genesis::{Genesis, RosterMember};
@@ -227,7 +227,7 @@ pub(crate) struct RosterDocument {
     changed_at: u64,
     rules: Rules,
     members: Vec<MemberState>,
-    keys: Vec<KeyUse>,
+    keys: Vec<RegisteredKey>,
     domains: BTreeMap<TrustDomain, MemberId>,
     changes: Vec<(u64, Voters)>,
 }

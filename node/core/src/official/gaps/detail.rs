@@ -11,7 +11,7 @@ use crate::official::gaps::history::History;
 use crate::official::gaps::quote::quotes;
 use crate::official::gaps::removed::RemovedDetails;
 use crate::official::gaps::revision::{Edit, Revision};
-use crate::official::gaps::union::{UnionDetail, unite};
+use crate::official::gaps::union::{SourcedMissingDetail, unite};
 use crate::records::proposal::PublicPart;
 use crate::subjects::subject::{Slug, SourceRecord};
 use crate::values::timestamp::Timestamp;
@@ -30,7 +30,7 @@ pub(super) fn missing_details(
     let designations = Vec::from_iter(histories.iter().filter_map(History::live).cloned());
     let details = unite(&mut part.subject.clone(), &designations, &|_| true);
     let reasons = quotes(&designations).into_iter().filter(|quote| quote.is_missing_in(&part.statement_of_case));
-    let gap = |found: UnionDetail| {
+    let gap = |found: SourcedMissingDetail| {
         let decided = removed.objection_to(&found.facts);
         let id = id_of(entry, &found);
         let what = format!("{}{}", found.detail, decided.unwrap_or_default());
@@ -55,14 +55,14 @@ pub(super) fn missing_details(
 }
 
 /// Since which import some record has had a detail without a break.
-fn offered_since(found: &UnionDetail, histories: &[History]) -> Option<Timestamp> {
+fn offered_since(found: &SourcedMissingDetail, histories: &[History]) -> Option<Timestamp> {
     let has_it = |it: &Designation| found.facts.first().is_some_and(|fact| Facts::of_record(it).has(fact));
     let offering = histories.iter().filter(|history| found.records.contains(history.record()));
     offering.map(|history| history.since(has_it).imported).min()
 }
 
 /// The id of the gap for a missing detail.
-pub(super) fn id_of(entry: &EntryId, found: &UnionDetail) -> GapId {
+pub(super) fn id_of(entry: &EntryId, found: &SourcedMissingDetail) -> GapId {
     GapId::of(GapKind::MissingDetail, &[&entry.to_string(), found.detail.parts().0, &found.key])
 }
 

@@ -8,7 +8,7 @@ use crate::official::gaps::detail::id_of;
 use crate::official::gaps::gap::GapId;
 use crate::official::gaps::normal::words;
 use crate::official::gaps::statement::draft_statement;
-use crate::official::gaps::union::{UnionDetail, unite};
+use crate::official::gaps::union::{SourcedMissingDetail, unite};
 use crate::records::marking::Marking;
 use crate::records::proposal::{Proposal, PublicPart};
 use crate::subjects::subject::{NameKind, Subject, SubjectKind};
@@ -34,7 +34,7 @@ pub fn amend(
     dismissed: &BTreeSet<GapId>,
 ) -> PublicPart {
     let mut part = part.clone();
-    let is_wanted = |found: &UnionDetail| !dismissed.contains(&id_of(entry, found));
+    let is_wanted = |found: &SourcedMissingDetail| !dismissed.contains(&id_of(entry, found));
     unite(&mut part.subject, designations, &is_wanted);
     part
 }

@@ -16,7 +16,7 @@ const NAMED_MAX: usize = 10;
 /// The longest quotation of one statement of reasons.
 pub(super) const QUOTE_MAX_CHARS: usize = 3_000;
 /// If so many letters of a quotation are in a text, the text contains the quotation.
-pub(super) const RECOGNISED_BY: usize = 200;
+pub(super) const MATCH_PREFIX_LETTERS: usize = 200;
 /// The end of a shortened quotation.
 pub(super) const SHORTENED: &str = " […]";
 
@@ -148,7 +148,7 @@ pub(super) fn label(field: Field) -> &'static str {
 fn shortened(text: &str, max_chars: usize) -> String {
     let mut letters = 0;
     let end = text.char_indices().enumerate().find(|(chars, (_, c))| {
-        let is_enough = *chars >= max_chars && letters >= RECOGNISED_BY;
+        let is_enough = *chars >= max_chars && letters >= MATCH_PREFIX_LETTERS;
         letters += usize::from(c.is_alphanumeric());
         is_enough || *chars >= QUOTE_MAX_CHARS
     });

@@ -4,9 +4,9 @@ use crate::official::designation::Designation;
 use crate::official::gaps::fact::{Fact, Field};
 use crate::official::gaps::missing_detail::MissingDetail;
 use crate::official::gaps::normal::letters;
-use crate::official::gaps::passage::{QUOTE_MAX_CHARS, RECOGNISED_BY, SHORTENED, quotation_of};
+use crate::official::gaps::passage::{MATCH_PREFIX_LETTERS, QUOTE_MAX_CHARS, SHORTENED, quotation_of};
 use crate::official::gaps::revision::Quotation;
-use crate::official::gaps::union::UnionDetail;
+use crate::official::gaps::union::SourcedMissingDetail;
 use crate::records::proposal::Proposal;
 use crate::subjects::subject::SourceRecord;
 
@@ -45,7 +45,7 @@ pub(super) fn quotes(designations: &[Designation]) -> Vec<Quote> {
 }
 
 fn beginning(text: &str) -> String {
-    letters(text).chars().take(RECOGNISED_BY).collect()
+    letters(text).chars().take(MATCH_PREFIX_LETTERS).collect()
 }
 
 impl Quote {
@@ -67,13 +67,18 @@ impl Quote {
         quotation_of(&self.record, Field::Reasons, &self.text)
     }
 
-    pub(super) fn into_missing_detail(self) -> UnionDetail {
+    pub(super) fn into_missing_detail(self) -> SourcedMissingDetail {
         let text = format!(
             "{}{}",
             self.text.chars().take(80).collect::<String>(),
             if self.text.chars().count() > 80 { " …" } else { "" }
         );
         let facts = Fact::of_prose(Field::Reasons, &self.text).collect();
-        UnionDetail { detail: MissingDetail::Reasons { text }, key: self.beginning, facts, records: vec![self.record] }
+        SourcedMissingDetail {
+            detail: MissingDetail::Reasons { text },
+            key: self.beginning,
+            facts,
+            records: vec![self.record],
+        }
     }
 }

@@ -12,7 +12,7 @@ use crate::values::canonical;
 
 /// A detail that records have and the subject's text lacks.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct UnionDetail {
+pub(super) struct SourcedMissingDetail {
     pub(super) detail: MissingDetail,
     /// The text for comparisons.
     pub(super) key: String,
@@ -32,8 +32,8 @@ const SUBJECT_MAX_BYTES: usize = 160 * 1024;
 pub(super) fn unite(
     subject: &mut Subject,
     designations: &[Designation],
-    is_wanted: &dyn Fn(&UnionDetail) -> bool,
-) -> Vec<UnionDetail> {
+    is_wanted: &dyn Fn(&SourcedMissingDetail) -> bool,
+) -> Vec<SourcedMissingDetail> {
     let mut records: Vec<&Designation> = designations.iter().collect();
     records.sort_unstable_by(|a, b| a.record.cmp(&b.record));
     let mut union = Union { room: Room::left_by(subject), records, is_wanted, found: Vec::new() };
@@ -45,8 +45,8 @@ pub(super) fn unite(
 struct Union<'a> {
     records: Vec<&'a Designation>,
     room: Room,
-    is_wanted: &'a dyn Fn(&UnionDetail) -> bool,
-    found: Vec<UnionDetail>,
+    is_wanted: &'a dyn Fn(&SourcedMissingDetail) -> bool,
+    found: Vec<SourcedMissingDetail>,
 }
 
 /// An item, and the key by which it is compared.
@@ -87,7 +87,7 @@ impl<'a> Union<'a> {
         let (is_wanted, mut found) = (self.is_wanted, Vec::new());
         self.add(present, of, T::key, rank, T::covers, |item, records| {
             let (detail, key) = item.missing_detail();
-            found.push(UnionDetail { detail, key, facts: vec![item.fact()], records });
+            found.push(SourcedMissingDetail { detail, key, facts: vec![item.fact()], records });
             found.last().is_some_and(is_wanted)
         });
         self.found.append(&mut found);

@@ -7,10 +7,10 @@ use comity_identity::key_file::ExistingFile;
 use comity_identity::pki::CertificateInfo;
 use comity_offline::failure::Failure;
 
-use super::place::Place;
+use super::place::RenewableCertificate;
 use crate::members::pki::local_node::{Files, LocalNode};
 
-pub(super) fn places(LocalNode { file, config }: &LocalNode) -> Vec<Result<Place, Failure>> {
+pub(super) fn places(LocalNode { file, config }: &LocalNode) -> Vec<Result<RenewableCertificate, Failure>> {
     let console = config.console.as_ref().filter(|files| !is_of_other_authority(file, files));
     let files = std::iter::once(&config.tls).chain(&config.operator.dns).chain(console);
     files.map(|files| place(file, files)).collect()
@@ -25,9 +25,9 @@ fn is_of_other_authority(config: &ExistingFile, files: &Files) -> bool {
 }
 
 /// INVARIANT: the node's user can change these files, so they never get a person's certificate or key.
-fn place(config: &ExistingFile, files: &Files) -> Result<Place, Failure> {
+fn place(config: &ExistingFile, files: &Files) -> Result<RenewableCertificate, Failure> {
     let folder = config.path().parent().unwrap_or(Path::new(""));
-    let place = Place::open(&folder.join(&files.certificate), &folder.join(&files.key))?;
+    let place = RenewableCertificate::open(&folder.join(&files.certificate), &folder.join(&files.key))?;
     if place.certificate.id.role() != Role::Node {
         let (path, id) = (place.file.path().display(), &place.certificate.id);
         return Err(Failure::error(format!("{path}: the certificate of {id}; expected the node's own")));
@@ -38,5 +38,5 @@ fn place(config: &ExistingFile, files: &Files) -> Result<Place, Failure> {
             "{path}: has another owner than {config}, which names it; make root the owner of that file"
         )));
     }
-    Ok(Place { is_installed: true, ..place })
+    Ok(RenewableCertificate { is_installed: true, ..place })
 }

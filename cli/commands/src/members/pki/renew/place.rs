@@ -7,7 +7,7 @@ use comity_identity::key_file::{ExistingFile, KeyFileError};
 use comity_identity::pki::{self, CertificateInfo};
 use comity_offline::failure::Failure;
 
-pub(super) struct Place {
+pub(super) struct RenewableCertificate {
     pub(super) certificate: CertificateInfo,
     pub(super) pem: String,
     pub(super) file: ExistingFile,
@@ -16,7 +16,7 @@ pub(super) struct Place {
     pub(super) is_installed: bool,
 }
 
-impl Place {
+impl RenewableCertificate {
     /// A file in the member's folder. `None` if it is not a certificate under the name that comity gave it, such as
     /// an authority's, or an older copy that somebody keeps.
     pub(super) fn in_folder(path: &Path) -> Result<Option<Self>, Failure> {

@@ -9,7 +9,7 @@ use comity_identity::pki::{CertificateInfo, Request};
 use comity_offline::failure::Failure;
 use serde::Serialize;
 
-use super::place::Place;
+use super::place::RenewableCertificate;
 use crate::members::pki::certificates::record_issued;
 use crate::members::pki::revoked::{CertificateStatus, KnownRevocations};
 
@@ -76,12 +76,12 @@ fn due_at_s(certificate: &CertificateInfo) -> i64 {
 pub(super) struct Renewal {
     pub(super) status: Status,
     pub(super) certificate: CertificateInfo,
-    pub(super) places: Vec<Place>,
+    pub(super) places: Vec<RenewableCertificate>,
 }
 
 impl Renewal {
     /// The files that may be renewed get one certificate together. The others are only reported.
-    pub(super) fn plan(places: Vec<Place>, rules: &Rules) -> Vec<Self> {
+    pub(super) fn plan(places: Vec<RenewableCertificate>, rules: &Rules) -> Vec<Self> {
         let mut renewals: Vec<Self> = Vec::new();
         let group = |status: Status| status.max(Status::NotDue);
         let renewable = places.iter().filter(|place| rules.status(&place.certificate) <= Status::NotDue);
