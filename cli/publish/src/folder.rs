@@ -10,7 +10,6 @@ use std::thread;
 use crate::access::FolderAccess;
 use crate::before::OldFolder;
 use crate::error::{PublishError, at};
-use crate::exchange;
 use crate::files::INDEX;
 use crate::folder_state::{KnownFolder, folders_of};
 use crate::index::Index;
@@ -20,6 +19,7 @@ use crate::pieces::{Pieces, ReusableFolder};
 use crate::proven::ProvenList;
 use crate::replaced::{PublicationCache, ReplacedFolder};
 use crate::site::Since;
+use crate::swap;
 use crate::writer::Writer;
 
 /// The options of a publication.
@@ -112,15 +112,15 @@ pub(crate) fn replace(
     let (Some(parent), Some(name)) = (dir.parent(), dir.file_name()) else {
         return Err(at(&dir)(io::Error::other("a folder with a name is needed")));
     };
-    exchange::check_possible(&dir)?;
+    swap::check_possible(&dir)?;
     let locked = File::open(parent).map_err(at(parent))?;
     locked.lock().map_err(at(parent))?;
     let hidden = parent.join(part::name_for(name));
-    exchange::finish_interrupted(&dir, &hidden)?;
+    swap::finish_interrupted(&dir, &hidden)?;
     let before = OldFolder::read(&dir, proven, how.replaces_edited, ready.known.as_ref(), ready.published.take())?;
     let positions = positions(&dir, before.as_ref().map(|before| &before.index), proven)?;
     let old_pages = before.iter().flat_map(|before| &before.pages).flat_map(SitePages::iter);
-    exchange::check_subfolders(&dir, folders_of(old_pages.map(|(page, _)| page)))?;
+    swap::check_subfolders(&dir, folders_of(old_pages.map(|(page, _)| page)))?;
     let has_pages = how.pages.are_included(before.as_ref().is_none_or(|before| before.pages.is_some()));
     // If edited files are replaced, nothing is copied from the old folder.
     let before = before.filter(|_| !how.replaces_edited);
@@ -171,9 +171,9 @@ pub(crate) fn replace(
                     (if folder.is_empty() { &access.top } else { &access.folders }, part.path().join(folder));
                 access.give_to_folder(&path).map_err(at(&path))?;
             }
-            exchange::renew(&dir, part.path(), &access.folders)?;
+            swap::renew(&dir, part.path(), &access.folders)?;
         }
-        None => exchange::create(&dir, part.path())?,
+        None => swap::create(&dir, part.path())?,
     }
     locked.sync_all().map_err(at(parent))?;
     let made = RenderCounts { pages: pages_made, pieces: pieces_made };

@@ -46,9 +46,6 @@ mod access;
 #[cfg(unix)]
 mod before;
 #[cfg(unix)]
-#[cfg(unix)]
-mod exchange;
-#[cfg(unix)]
 mod folder;
 #[cfg(unix)]
 mod folder_state;
@@ -60,6 +57,9 @@ mod part;
 mod replaced;
 #[cfg(unix)]
 mod second_folder;
+#[cfg(unix)]
+#[cfg(unix)]
+mod swap;
 #[cfg(unix)]
 mod writer;
 

@@ -25,8 +25,8 @@ mod receipt;
 pub mod rows;
 mod screening;
 mod tally;
-mod typed;
 mod typed_customer;
+mod value_parsing;
 #[cfg(test)]
 mod whole_text_tests;
 mod words;

@@ -15,7 +15,7 @@ use comity_system::fs::{self, File};
 use crate::customer_field::CustomerField;
 use crate::customers::CustomerRow;
 use crate::party::ScreenedParty;
-use crate::typed;
+use crate::value_parsing;
 
 /// It keeps a number apart from an Arabic name before it.
 const LEFT_TO_RIGHT: char = '\u{200e}';
@@ -51,7 +51,7 @@ impl TypedCustomer {
     }
 
     pub fn birth_dates(text: &str) -> Result<Vec<DateRange>, &'static str> {
-        let read = text.parse().ok().map(|date| vec![date]).or_else(|| typed::birth_dates(text));
+        let read = text.parse().ok().map(|date| vec![date]).or_else(|| value_parsing::birth_dates(text));
         read.ok_or("expected a date such as 1961-03-04, 4 March 1961 or 1961")
     }
 

@@ -27,11 +27,11 @@ use tower::{Layer, Service};
 
 use crate::caller::{AccessScope, Caller};
 use crate::connection::ConnectionInfo;
+use crate::health_and_reflection;
 use crate::read_consistency;
 use crate::recorded_stream::RecordedStream;
 use crate::request_ids::RequestPrefix;
 use crate::revocations::Revocations;
-use crate::standard;
 use crate::status;
 use crate::table::{self, Listener, RecordingRule, Rpc};
 
@@ -245,7 +245,7 @@ impl AccessLayerState {
 
     /// Returns an answer whose record is durable. A stream ends if the log later fails, or its key is unpinned.
     fn recorded(&self, row: Option<&'static Rpc>, info: &ConnectionInfo, answer: Answer) -> Answer {
-        let Some(rpc) = row.filter(|rpc| rpc.ends_with_log || standard::has(rpc)) else { return answer };
+        let Some(rpc) = row.filter(|rpc| rpc.ends_with_log || health_and_reflection::has(rpc)) else { return answer };
         answer.map(|body| Body::new(RecordedStream::new(Arc::clone(&self.node), rpc, info.clone(), body)))
     }
 

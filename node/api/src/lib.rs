@@ -5,14 +5,15 @@
 
 mod call_counts;
 mod caller;
-mod comparing;
 mod connection;
 mod convert;
 mod cosigning;
 mod digest_cosigning;
 mod exchange;
 mod greeting;
+mod head_comparison;
 mod health;
+mod health_and_reflection;
 mod idempotency;
 mod in_process;
 mod layer;
@@ -28,7 +29,6 @@ mod roster;
 mod roster_fetching;
 mod serve;
 mod services;
-mod standard;
 pub mod status;
 pub mod table;
 mod typed_id;

@@ -22,12 +22,12 @@ use tonic::transport::Server;
 
 use crate::call_counts::{Tally, record_connections};
 use crate::connection::{LiveConnections, ServedConnection};
+use crate::health_and_reflection::with_reflection;
 use crate::in_process::InProcess;
 use crate::layer::AccessLayer;
 use crate::refused_handshakes::{RefusedHandshakeQuota, record_refused};
 use crate::revocations::Revocations;
 use crate::services;
-use crate::standard::with_reflection;
 
 /// The largest message either way, in bytes: a page, or a document and its envelope.
 pub(crate) const MESSAGE_MAX_BYTES: usize = 8 * 1024 * 1024;

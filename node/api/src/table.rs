@@ -4,7 +4,7 @@ pub use comity_core::messages::rpc::{Listener, RPCS, RecordingRule, Rpc};
 
 /// The row of a request path such as `/comity.v1.ListService/GetEntry` on a listener.
 pub fn find(listener: Listener, path: &str) -> Option<&'static Rpc> {
-    let row = path.strip_prefix("/comity.v1.").map_or_else(|| crate::standard::find(path), Rpc::find);
+    let row = path.strip_prefix("/comity.v1.").map_or_else(|| crate::health_and_reflection::find(path), Rpc::find);
     row.filter(|rpc| rpc.listener == listener)
 }
 

@@ -22,7 +22,7 @@ use tonic::transport::Channel;
 use tonic::{Request, Status};
 use tonic_types::StatusExt as _;
 
-use crate::comparing::compare_in_turns;
+use crate::head_comparison::compare_in_turns;
 
 /// How long one member may take to answer.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(5);

@@ -4,7 +4,6 @@
 
 pub mod bag;
 pub mod clearance;
-pub mod common_words;
 pub mod conditions;
 pub mod delisting;
 pub mod document;
@@ -14,3 +13,4 @@ pub mod mentioned_ids;
 pub mod proposal;
 pub mod record;
 pub(crate) mod record_kinds;
+pub mod secret_overlap;

@@ -8,7 +8,7 @@ use super::layout::Layout;
 use super::looks::{is_full_name, is_other_value, is_remark, may_be_name};
 use super::name_cells::name;
 use crate::customer_field::CustomerField as Field;
-use crate::typed;
+use crate::value_parsing;
 
 /// With so many short rows among the first, the program that wrote the file leaves out empty cells at the end.
 const USUAL_SHORT_ROWS: usize = 3;
@@ -24,7 +24,7 @@ pub(super) fn is_doubtful(layout: &Layout, row: &GridRow, shape: Shape, short_ro
         Field::Kind => spreadsheet::subject_kind(cell).is_ok(),
         Field::Country => CountryCode::of_text(cell).is_some(),
         // A bare number can be anything.
-        Field::BirthDate => cell.len() != 5 && typed::birth_dates(cell).is_some(),
+        Field::BirthDate => cell.len() != 5 && value_parsing::birth_dates(cell).is_some(),
         _ => false,
     };
     let is_misplaced = |field, cell: &str| matches!(field, Field::Id | Field::BirthDate) && is_full_name(cell);

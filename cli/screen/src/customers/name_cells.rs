@@ -6,7 +6,7 @@ use comity_names::Customer;
 
 use super::layout::{NameColumn, PartyColumns};
 use crate::customer_field::CustomerField as Field;
-use crate::typed::VALUES_MAX;
+use crate::value_parsing::VALUES_MAX;
 
 /// A given name or a surname has no more words.
 pub(super) const NAME_PART_WORDS: usize = 2;

@@ -11,7 +11,7 @@ use super::headers::{HeaderColumn, Source};
 use super::layout::Layout;
 use crate::customer_field::CustomerField as Field;
 use crate::party::{PartyField, Role};
-use crate::typed;
+use crate::value_parsing;
 
 const INTRODUCTION: &str = "\
 # A map of the columns of one export. Read it once, correct it, and give it with each screening of that export.
@@ -165,8 +165,8 @@ fn question(of: PartyField, layout: &Layout) -> Option<String> {
 }
 
 fn has_ibans(sample: &Grid, at: usize) -> bool {
-    let mut accounts = sample.rows.iter().filter_map(|row| typed::account(row.cells.get(at)?));
-    accounts.any(|account| typed::has_form_of_iban(&account))
+    let mut accounts = sample.rows.iter().filter_map(|row| value_parsing::account(row.cells.get(at)?));
+    accounts.any(|account| value_parsing::has_form_of_iban(&account))
 }
 
 fn line(header: &str, field: PartyField) -> String {

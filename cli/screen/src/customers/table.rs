@@ -13,7 +13,7 @@ use super::name_cells::{add_other_names, name, surnames};
 use crate::cell::RowCell;
 use crate::customer_field::CustomerField as Field;
 use crate::party::{Role, ScreenedParty};
-use crate::typed::{self, VALUES_MAX};
+use crate::value_parsing::{self, VALUES_MAX};
 
 /// How the rows below one header are read.
 #[derive(Debug, Default)]
@@ -129,12 +129,13 @@ impl<'a> RowReading<'a> {
         let sample = &self.table.sample;
         let mut customer = Customer { name, kind, ..Customer::default() };
         customer.aliases = self.values(at, Field::Aliases, |_, text| Some(text.to_owned()));
-        customer.birth_dates =
-            self.values(at, Field::BirthDate, |column, text| typed::dates_in(sample, column.day_order, text)).concat();
+        customer.birth_dates = self
+            .values(at, Field::BirthDate, |column, text| value_parsing::dates_in(sample, column.day_order, text))
+            .concat();
         customer.shares_dates = !customer.birth_dates.is_empty()
             && self.columns_of(at, Field::BirthDate).any(|(_, column)| !column.content.is_declared());
         customer.countries = self.values(at, Field::Country, |_, text| CountryCode::of_text(text));
-        customer.identifiers = self.values(at, Field::Identifier, |_, text| typed::identifier(text));
+        customer.identifiers = self.values(at, Field::Identifier, |_, text| value_parsing::identifier(text));
         add_other_names(&mut customer, self.row, columns);
         if role == Role::Holder {
             let former = self.table.layout.columns.iter().filter(|(_, column)| column.suggested.former_surnames);
@@ -216,8 +217,8 @@ impl<'a> RowReading<'a> {
             cells.filter(|(at, _)| may_name_bank(at)).filter_map(|(_, cell)| unless_placeholder(cell))
         };
         let account = |(at, column): (usize, &LayoutColumn)| {
-            let number = typed::account(self.row.cells.get(at)?)?;
-            if typed::has_form_of_iban(&number) && !column.is_owner_unsure {
+            let number = value_parsing::account(self.row.cells.get(at)?)?;
+            if value_parsing::has_form_of_iban(&number) && !column.is_owner_unsure {
                 return Some(number);
             }
             Some(other_cells().fold(number, |all, cell| format!("{all}@{}", header_key(cell))))

@@ -15,7 +15,7 @@ use crate::cell::{CellTextStatus, ColumnName, FurtherCell};
 use crate::customer_field::CustomerField;
 use crate::customers::CustomerRow;
 use crate::party::ScreenedParty;
-use crate::typed::{VALUES_MAX, birth_dates, identifier, usable};
+use crate::value_parsing::{VALUES_MAX, birth_dates, identifier, usable};
 
 const NAME_PARTS: [&str; 6] = ["firstName", "secondName", "middleName", "fatherName", "lastName", "motherName"];
 const ALIASES: [&str; 4] = ["alias", "previousName", "weakAlias", "abbreviation"];

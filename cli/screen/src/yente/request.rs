@@ -11,7 +11,7 @@ use super::datasets::list_of;
 use crate::answer::UncheckedReason;
 use crate::lists::ListInfo;
 use crate::screening::LOWEST_MIN_SCORE;
-use crate::typed::VALUES_MAX;
+use crate::value_parsing::VALUES_MAX;
 
 pub const BODY_MAX_BYTES: usize = 1 << 20;
 // yente's defaults.

@@ -10,7 +10,7 @@ use comity_proto::v1;
 use tonic::{Request, Response, Status};
 
 use crate::caller::context;
-use crate::comparing::ask_neighbours;
+use crate::head_comparison::ask_neighbours;
 use crate::services::peers::ensure_federation;
 use crate::services::service::service;
 use crate::status;

@@ -8,7 +8,7 @@ use comity_store::approvals::{Approval, ApprovalState};
 
 use crate::approvals::deadline::ballot_due;
 use crate::approvals::keys::RequestKey;
-use crate::approvals::reaches::transfer_to_parties;
+use crate::approvals::release_previews::transfer_to_parties;
 use crate::approvals::shown::ShownAction;
 use crate::approvals::view::{ApprovalView, ApprovalWarnings, Depth, UndecidedApproval};
 use crate::approvals::{Approvals, ROWS_PER_PAGE};

@@ -4,9 +4,9 @@ use comity_client::answer::{Entry, Record};
 use comity_core::Role;
 use comity_core::approvals::approval::CautionCode;
 use comity_core::list::EntryId;
-use comity_core::records::common_words::{common_words, in_public};
 use comity_core::records::marking::{Marking, Tier};
 use comity_core::records::proposal::{Proposal, PublicPart};
+use comity_core::records::secret_overlap::{common_words, in_public};
 use comity_core::subjects::subject::{Subject, SubjectKind};
 
 use super::form::{incidents, links, names, statement};

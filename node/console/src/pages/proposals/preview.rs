@@ -3,9 +3,9 @@
 use askama::Template;
 use comity_client::answer::{AccessLevel, Record, ReleasePreview, ShareRequest};
 use comity_core::MemberId;
-use comity_core::records::common_words::{common_words, in_public};
 use comity_core::records::document::{Document, SourcesBody};
 use comity_core::records::proposal::Proposal;
+use comity_core::records::secret_overlap::{common_words, in_public};
 
 use super::record::own_proposal;
 use crate::language::texts::{fill, texts};

@@ -6,7 +6,7 @@ use askama::Template;
 use comity_client::Coded;
 use comity_client::answer::{PartyGroups, Record, ShareRequest};
 use comity_core::approvals::approval::CautionCode;
-use comity_core::records::common_words::{common_words, in_public};
+use comity_core::records::secret_overlap::{common_words, in_public};
 use comity_core::{Marking, MemberId};
 use jiff::Timestamp;
 

@@ -3,9 +3,9 @@
 use askama::Template;
 use comity_client::answer::{Entry, ProposalStatus, Record};
 use comity_core::Role;
-use comity_core::records::common_words::{common_words, in_public};
 use comity_core::records::document::{ReadBody, SourcesBody};
 use comity_core::records::marking::{Caveat, Marking};
+use comity_core::records::secret_overlap::{common_words, in_public};
 
 use super::conversation::{Conversation, conversation};
 use super::record::{shares, terms};

@@ -5,7 +5,7 @@ use comity_client::answer::{Entry, ProposalStatus, Record};
 use comity_core::approvals::approval::CautionCode;
 use comity_core::list::consolidated_text::Amendment;
 use comity_core::list::{EntryId, Motion};
-use comity_core::records::common_words::{common_words, in_public};
+use comity_core::records::secret_overlap::{common_words, in_public};
 use futures::future::try_join_all;
 
 use super::record::{form_etag, own_proposal};

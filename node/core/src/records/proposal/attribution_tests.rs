@@ -6,8 +6,8 @@ use super::*;
 use crate::approvals::approval::CautionCode;
 use crate::list::entry_graph::{EntryGraph, LinkTargetStatus, LinkedText, are_numbered};
 use crate::official::same_subject::Mention;
-use crate::records::common_words::{common_words, in_public};
 use crate::records::document::Document;
+use crate::records::secret_overlap::{common_words, in_public};
 use crate::{RecordKind, Tier};
 
 fn read(links: &Value, mut text: Value) -> Result<PublicPart, Violations> {
