@@ -59,8 +59,8 @@ impl ExistingFile {
     }
 
     /// Whether this configuration may name a file to replace. One that another user owns may name only that user's files.
-    pub fn may_name(&self, file: &Self) -> bool {
-        unix::may_name(&self.metadata, &file.metadata)
+    pub fn owner_may_replace(&self, file: &Self) -> bool {
+        unix::owner_may_replace(&self.metadata, &file.metadata)
     }
 
     /// Writes all new contents under temporary names, and then renames them in order. So a full disk changes no file. Each keeps its

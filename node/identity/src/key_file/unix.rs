@@ -68,7 +68,7 @@ impl Folder {
     }
 }
 
-pub(super) fn may_name(config: &Metadata, file: &Metadata) -> bool {
+pub(super) fn owner_may_replace(config: &Metadata, file: &Metadata) -> bool {
     [0, geteuid().as_raw(), file.uid()].contains(&config.uid())
 }
 

@@ -32,7 +32,7 @@ fn place(config: &ExistingFile, files: &Files) -> Result<RenewableCertificate, F
         let (path, id) = (place.file.path().display(), &place.certificate.id);
         return Err(Failure::error(format!("{path}: the certificate of {id}; expected the node's own")));
     }
-    if let Some(file) = std::iter::once(&place.file).chain(&place.key).find(|file| !config.may_name(file)) {
+    if let Some(file) = std::iter::once(&place.file).chain(&place.key).find(|file| !config.owner_may_replace(file)) {
         let (path, config) = (file.path().display(), config.path().display());
         return Err(Failure::error(format!(
             "{path}: has another owner than {config}, which names it; make root the owner of that file"
