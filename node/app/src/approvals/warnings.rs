@@ -3,9 +3,8 @@
 use std::collections::BTreeSet;
 
 use comity_core::MemberId;
-use comity_core::approvals::action::{Action, CommandAction, RecordAction};
+use comity_core::approvals::action::{Action, CommandAction, Transfer};
 use comity_core::list::{Choice, Motion};
-use comity_core::records::document::GrantDecision;
 use comity_core::records::proposal::PublicPart;
 use comity_core::subjects::subject::Link;
 
@@ -17,35 +16,38 @@ use crate::error::{AppError, InternalError};
 
 impl Approvals {
     pub(super) async fn warnings(&self, action: &Action) -> Result<ApprovalWarnings, AppError> {
-        let (parties, until): (&[MemberId], _) = match action {
-            Action::Record(RecordAction::Share { parties, until, .. }) => (parties, *until),
+        match action {
             Action::Command(attach @ CommandAction::AttachMeasure { .. }) => {
                 let typed_date = self.ballots.planner.typed_date(attach).await?.is_some();
-                return Ok(ApprovalWarnings { typed_date, ..ApprovalWarnings::default() });
-            }
-            Action::Record(RecordAction::Grant { grant, .. }) if grant.decision == GrantDecision::Granted => {
-                (std::slice::from_ref(&grant.to), grant.until)
+                Ok(ApprovalWarnings { typed_date, ..ApprovalWarnings::default() })
             }
             Action::Command(CommandAction::Motion { motion: Motion::Delist { entry, ground }, .. })
                 if ground.annuls() =>
             {
                 let still_named_in = self.ballots.reader.entries_that_name(entry).await?;
-                return Ok(ApprovalWarnings { still_named_in, ..ApprovalWarnings::default() });
+                Ok(ApprovalWarnings { still_named_in, ..ApprovalWarnings::default() })
             }
-            Action::Command(command) => return self.warnings_of_links(std::slice::from_ref(command)).await,
-            Action::Set(set) => return self.warnings_of_links(set.items()).await,
-            _ => return Ok(ApprovalWarnings::default()),
-        };
-        let mut lose_earlier = BTreeSet::new();
-        for id in action.records().into_iter().filter(|_| until.is_some()) {
-            let Some(row) = self.store.records().get(id).await.map_err(InternalError::Store)? else { continue };
-            // New terms replace those that a party has.
-            let lasts_longer = |party: &&MemberId| {
-                row.shares.get(party).zip(until).is_some_and(|(share, until)| share.until.is_none_or(|end| end > until))
-            };
-            lose_earlier.extend(parties.iter().filter(lasts_longer));
+            Action::Command(_) | Action::Set(_) => self.warnings_of_links(action.commands()).await,
+            Action::Record(_) | Action::Recall(_) | Action::Policy(_) | Action::Pins(_) | Action::Log(_) => {
+                let Some(transfer) = action.transfer() else { return Ok(ApprovalWarnings::default()) };
+                let lose_earlier = self.parties_with_later_ends(&transfer).await?;
+                Ok(ApprovalWarnings { lose_earlier, ..ApprovalWarnings::default() })
+            }
         }
-        Ok(ApprovalWarnings { lose_earlier, ..ApprovalWarnings::default() })
+    }
+
+    /// The parties that would lose a record earlier than now, because new terms replace those that they have.
+    async fn parties_with_later_ends(&self, transfer: &Transfer) -> Result<BTreeSet<MemberId>, AppError> {
+        let mut parties = BTreeSet::new();
+        let Some(until) = transfer.terms.until else { return Ok(parties) };
+        for id in transfer.shared() {
+            let Some(row) = self.store.records().get(id).await.map_err(InternalError::Store)? else { continue };
+            let lasts_longer = |party: &&MemberId| {
+                row.shares.get(party).is_some_and(|share| share.until.is_none_or(|end| end > until))
+            };
+            parties.extend(transfer.receivers().iter().filter(lasts_longer));
+        }
+        Ok(parties)
     }
 
     /// One warning for all items. A voter gets it for a proposal whose node did not number its links.
