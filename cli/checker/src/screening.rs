@@ -5,7 +5,8 @@ use std::path::PathBuf;
 
 use comity_core::{Timestamp, counted};
 use comity_screen::{
-    Documents, FileSummary, Heading, Interface, OutcomeKind, Screening, TypedCustomer, file_in_words, file_sha256,
+    Documents, FileSummary, Interface, OutcomeKind, Screening, ScreeningContext, TypedCustomer, file_in_words,
+    file_sha256,
 };
 use comity_system::fs;
 use serde::{Deserialize, Serialize};
@@ -44,8 +45,10 @@ pub(crate) fn screen(
     progress: Progress,
 ) -> Result<ScreeningOutput, String> {
     let begin = |screened, file_sha256| {
-        let mut heading =
-            Heading { file_sha256, ..Heading::new(now, Interface::Page, screened, screening.lists(), &[]) };
+        let mut heading = ScreeningContext {
+            file_sha256,
+            ..ScreeningContext::new(now, Interface::Page, screened, screening.lists(), &[])
+        };
         heading.warnings.splice(..0, warnings);
         Documents::new(screening, heading, None)
     };

@@ -19,7 +19,7 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use comity_names::DEFAULT_MIN_SCORE;
-use comity_screen::{DecisionKind, Heading, Interface, LOWEST_MIN_SCORE, MaxAge, Screening};
+use comity_screen::{DecisionKind, Interface, LOWEST_MIN_SCORE, MaxAge, Screening, ScreeningContext};
 
 use self::customers::{CustomerOptions, FileOptions};
 use self::lists::ListOptions;
@@ -169,7 +169,7 @@ fn screen(options: &ScreenOptions, session: &mut Session<'_>) -> Result<(), Fail
     let receipt = receipts.map(|it| it.begin(&screening, baseline, (now, settings))).transpose()?;
 
     let screened = options.customers.in_words();
-    let mut heading = Heading::new(now, Interface::Command, screened, screening.lists(), &options.max_age);
+    let mut heading = ScreeningContext::new(now, Interface::Command, screened, screening.lists(), &options.max_age);
     heading.warnings.iter().for_each(|warning| session.output.note(&format!("warning: {}", one_line(warning))));
     heading.warnings.splice(..0, about_proof);
     if session.output.format() == Format::Html {

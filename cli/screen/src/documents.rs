@@ -5,7 +5,7 @@
 use crate::answer::Answer;
 use crate::customers::FileSummary;
 use crate::html::{self, Findings, ReportLinks, ReportPage};
-use crate::outcome::{Heading, Outcome};
+use crate::outcome::{Outcome, ScreeningContext};
 use crate::receipt::{ReceiptWriter, WrittenReceipt};
 use crate::rows::CsvRows;
 use crate::screening::Screening;
@@ -16,7 +16,7 @@ const NAME_MAX_CHARS: usize = 40;
 
 pub struct Documents<'a> {
     screening: &'a Screening,
-    heading: Heading,
+    heading: ScreeningContext,
     pub tally: Tally,
     findings: Findings,
     rows: CsvRows,
@@ -34,7 +34,7 @@ pub struct FinishedDocuments<'a> {
 }
 
 impl<'a> Documents<'a> {
-    pub fn new(screening: &'a Screening, heading: Heading, receipt: Option<&ReceiptWriter>) -> Self {
+    pub fn new(screening: &'a Screening, heading: ScreeningContext, receipt: Option<&ReceiptWriter>) -> Self {
         let rows = CsvRows::new(screening, &heading, receipt);
         Self { screening, heading, tally: Tally::default(), findings: Findings::default(), csv: rows.header(), rows }
     }
@@ -87,7 +87,7 @@ impl FinishedDocuments<'_> {
 
     /// A name for their files, without an ending. It has the time, so that a day's reports do not replace each other.
     pub fn file_stem(&self) -> String {
-        let Heading { at, screened, file_sha256, .. } = &self.all.heading;
+        let ScreeningContext { at, screened, file_sha256, .. } = &self.all.heading;
         let stem = format!("screening-{}", at.to_jiff().strftime("%F-%H%M%S"));
         // A customer's name does not belong into the name of a file.
         let words = screened.split(|c: char| !c.is_ascii_alphanumeric()).filter(|_| file_sha256.is_some());

@@ -13,7 +13,7 @@ use comity_names::ANY_KIND;
 use crate::answer::{AlertStatus, Answer, ListHit};
 use crate::customers::FileSummary;
 use crate::lists::{Entry, ListInfo};
-use crate::outcome::{Heading, Outcome, OutcomeKind};
+use crate::outcome::{Outcome, OutcomeKind, ScreeningContext};
 use crate::party::ScreenedParty;
 use crate::receipt::WrittenReceipt;
 use crate::screening::Screening;
@@ -39,7 +39,7 @@ pub struct Findings {
 #[derive(Template)]
 #[template(path = "report.html")]
 pub struct ReportPage<'a> {
-    pub heading: &'a Heading,
+    pub heading: &'a ScreeningContext,
     pub screening: &'a Screening,
     pub outcome: &'a Outcome,
     pub tally: &'a Tally,

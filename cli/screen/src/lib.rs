@@ -45,7 +45,7 @@ pub use self::left_out::{FilePart, LeftOut};
 pub use self::list_faults::{InvalidMaxAge, ListFault, ListFaultCause, MaxAge};
 pub use self::list_version::{FileTimes, ListContent, ListVersion};
 pub use self::lists::{Entry, InvalidListFile, List, ListFile, ListFormat, ListInfo, Proof, StateMeasure};
-pub use self::outcome::{Heading, Interface, NotClearedReason, Outcome, OutcomeKind};
+pub use self::outcome::{Interface, NotClearedReason, Outcome, OutcomeKind, ScreeningContext};
 pub use self::party::{InvalidField, PartyField, Role, ScreenedParty};
 pub use self::receipt::{
     AlertKind, Baseline, Changes, Difference, EarlierDecisions, EarlierResult, FileSettings, InvalidReceipt,

@@ -9,7 +9,7 @@ use crate::list_faults::{ListFault, MaxAge};
 use crate::lists::ListInfo;
 
 /// What is known of a screening before it begins.
-pub struct Heading {
+pub struct ScreeningContext {
     pub at: Timestamp,
     pub interface: Interface,
     /// The name of the file, or of the one customer.
@@ -58,7 +58,7 @@ pub enum NotClearedReason {
     Undecided,
 }
 
-impl Heading {
+impl ScreeningContext {
     /// With the warnings and faults that the lists have at this time.
     pub fn new(at: Timestamp, interface: Interface, screened: String, lists: &[ListInfo], limits: &[MaxAge]) -> Self {
         let warnings = lists.iter().flat_map(ListInfo::warnings).collect();

@@ -7,7 +7,7 @@ use comity_core::text::shown_text::one_line;
 
 use crate::answer::{Answer, ListHit};
 use crate::decision::Decision;
-use crate::outcome::Heading;
+use crate::outcome::ScreeningContext;
 use crate::receipt::ReceiptWriter;
 use crate::screening::Screening;
 
@@ -26,7 +26,7 @@ pub struct CsvRows {
 
 impl CsvRows {
     /// A receipt adds columns.
-    pub fn new(screening: &Screening, heading: &Heading, receipt: Option<&ReceiptWriter>) -> Self {
+    pub fn new(screening: &Screening, heading: &ScreeningContext, receipt: Option<&ReceiptWriter>) -> Self {
         let review_columns = receipt.map_or(0, |it| if it.has_baseline() { CSV_REVIEW.len() } else { 2 });
         let faults: String = heading.list_faults.iter().map(|fault| format!(", but {}", fault.words)).collect();
         Self { lists: screening.lists_in_words() + &faults, review_columns }

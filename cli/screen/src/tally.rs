@@ -14,7 +14,7 @@ use crate::answer::{AlertStatus, Answer};
 use crate::customer_field::CustomerField;
 use crate::customers::FileSummary;
 use crate::decision::NOT_CHECKED_DISMISSAL_DAYS;
-use crate::outcome::{Heading, Interface, NotClearedReason, Outcome, OutcomeKind};
+use crate::outcome::{Interface, NotClearedReason, Outcome, OutcomeKind, ScreeningContext};
 use crate::receipt::{Changes, EarlierDecisions, WrittenReceipt};
 use crate::words::former_entries;
 
@@ -91,7 +91,12 @@ impl Tally {
     }
 
     /// The counts, and what a reader must know about them.
-    pub fn summary(&self, heading: &Heading, file: &FileSummary, receipt: Option<&WrittenReceipt>) -> Vec<String> {
+    pub fn summary(
+        &self,
+        heading: &ScreeningContext,
+        file: &FileSummary,
+        receipt: Option<&WrittenReceipt>,
+    ) -> Vec<String> {
         let mut lines = vec![self.counts_in_words(file)];
         lines.extend((self.confirmed > 0).then(|| format!("Confirmed as true: {}.", counted(self.confirmed, "hit"))));
         if self.dismissed_unchecked > 0 {
@@ -135,7 +140,12 @@ impl Tally {
         if counts.is_empty() { format!("{rows}.") } else { format!("{rows}: {}.", counts.join(", ")) }
     }
 
-    pub fn warnings(&self, heading: &Heading, file: &FileSummary, receipt: Option<&WrittenReceipt>) -> Vec<String> {
+    pub fn warnings(
+        &self,
+        heading: &ScreeningContext,
+        file: &FileSummary,
+        receipt: Option<&WrittenReceipt>,
+    ) -> Vec<String> {
         let unread = self.unread.iter().map(|(field, (count, first))| {
             let customers = counted(count, "customer");
             format!("the {} of {customers} is not usable and was left out{first}", field.in_words())
@@ -156,7 +166,7 @@ impl Tally {
         faults.chain(doubt).chain(unread).chain(no_id).chain(since).collect()
     }
 
-    pub fn outcome(&self, heading: &Heading, file: &FileSummary, since: Option<&Changes>) -> Outcome {
+    pub fn outcome(&self, heading: &ScreeningContext, file: &FileSummary, since: Option<&Changes>) -> Outcome {
         let Counts { customers, not_checked, .. } = self.counts;
         if self.to_review > 0 {
             return Outcome {

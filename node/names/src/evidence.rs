@@ -32,7 +32,7 @@ const OTHER_KIND: i8 = -10;
 /// What a customer has in common with one subject.
 #[derive(Default)]
 pub(crate) struct Evidence {
-    names: BTreeMap<Whose, Vec<NameMatch>>,
+    names: BTreeMap<MatchedWords, Vec<NameMatch>>,
     /// Positions among the subject's [numbers](number::of_subject).
     identifiers: Vec<usize>,
     /// Whether one of them is given as the customer's, and does not only stand in a text.
@@ -41,7 +41,7 @@ pub(crate) struct Evidence {
 
 /// Which of the customer's words are like a listed name.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Whose {
+pub(crate) enum MatchedWords {
     /// A name of the customer as a whole.
     Customer,
     /// One of several parties.
@@ -76,7 +76,7 @@ struct Pair<'a> {
 }
 
 impl Evidence {
-    pub(crate) fn add(&mut self, whose: Whose, name: NameMatch) {
+    pub(crate) fn add(&mut self, whose: MatchedWords, name: NameMatch) {
         self.names.entry(whose).or_default().push(name);
     }
 
@@ -104,16 +104,17 @@ impl Evidence {
         let may_be_born_then = other_births.allow(&customer.birth_dates);
         let is_former = *is_former;
         let pair = Pair { customer, subject, is_former, may_be_born_then, identifiers, has_own_identifier, birth };
-        let is_whole = self.names.entry(Whose::Customer).or_default().iter().any(|name| name.score >= WHOLE_MIN_SCORE);
+        let is_whole =
+            self.names.entry(MatchedWords::Customer).or_default().iter().any(|name| name.score >= WHOLE_MIN_SCORE);
         let mut found = Vec::new();
         for (whose, names) in &self.names {
             // A run says nothing new of a name that is a hit as a whole.
             let is_known = |hit: &Hit| hit.holder().is_none() && hit.name.is_some();
             let is_wanted = match whose {
-                Whose::Customer | Whose::Holder(_) => true,
-                Whose::Run(..) => !is_whole && !found.iter().any(is_known),
+                MatchedWords::Customer | MatchedWords::Holder(_) => true,
+                MatchedWords::Run(..) => !is_whole && !found.iter().any(is_known),
                 // These come last.
-                Whose::Glued(..) => !is_whole && found.is_empty(),
+                MatchedWords::Glued(..) => !is_whole && found.is_empty(),
             };
             if is_wanted {
                 found.extend(pair.hit(at, whose, names, min_score));
@@ -142,15 +143,17 @@ impl Evidence {
 }
 
 impl Pair<'_> {
-    fn hit(&self, at: usize, whose: &Whose, names: &[NameMatch], min_score: u8) -> Option<Hit> {
+    fn hit(&self, at: usize, whose: &MatchedWords, names: &[NameMatch], min_score: u8) -> Option<Hit> {
         let Self { customer, subject, identifiers, .. } = self;
         let agreement = self.birth.map(|(agreement, _)| agreement);
         let (has_day, has_identifier) = (agreement == Some(Agreement::SameDay), !identifiers.is_empty());
         // INVARIANT: what may be another party's never counts against a hit.
         let (part, is_alone) = match whose {
-            Whose::Customer => (None, true),
-            Whose::Holder(holder) => (Some(holder), false),
-            Whose::Run(run, has_other_party) | Whose::Glued(run, has_other_party) => (Some(run), !has_other_party),
+            MatchedWords::Customer => (None, true),
+            MatchedWords::Holder(holder) => (Some(holder), false),
+            MatchedWords::Run(run, has_other_party) | MatchedWords::Glued(run, has_other_party) => {
+                (Some(run), !has_other_party)
+            }
         };
         let has_own_dates = is_alone && !customer.shares_dates && !self.may_be_born_then;
         if agreement == Some(Agreement::FarApart) && has_own_dates && !has_identifier {
@@ -217,14 +220,14 @@ impl Pair<'_> {
                     && has_day
                     && customer.birth_dates.len() == 1
                     && self.kind().is_none()
-                    && !matches!(whose, Whose::Run(..) | Whose::Glued(..))
+                    && !matches!(whose, MatchedWords::Run(..) | MatchedWords::Glued(..))
                     && !reasons.iter().any(is_doubtful)
             }
         };
         let is_certain = is_confirmed && !self.is_former && agreement < Some(Agreement::Different);
         let verdict = if is_certain { Verdict::Certain } else { Verdict::Possible };
         reasons.splice(..0, part.map(|part| Reason::PartOfName { customer: part.clone() }));
-        let is_glued = matches!(whose, Whose::Glued(..));
+        let is_glued = matches!(whose, MatchedWords::Glued(..));
         (score >= min_score || has_identifier).then_some(Hit { subject: at, name, verdict, score, reasons, is_glued })
     }
 

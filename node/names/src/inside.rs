@@ -11,7 +11,7 @@ use std::ops::Range;
 
 use rustc_hash::FxHashMap;
 
-use crate::comparison::chance::Setting;
+use crate::comparison::chance::QueryContext;
 use crate::comparison::{Comparison, Lacks};
 use crate::dictionary;
 use crate::index::Index;
@@ -50,14 +50,14 @@ const ONE_WORD_BITS: f32 = 9.0;
 
 /// What is known of the text that is searched.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Sort {
+pub(crate) enum SearchedTextKind {
     Text,
     Name,
     NameOfKind,
 }
 
 /// A listed name in a text.
-pub(crate) struct Inside {
+pub(crate) struct NameInText {
     pub(crate) place: Place,
     pub(crate) score: u8,
     pub(crate) reasons: Vec<Reason>,
@@ -72,7 +72,7 @@ struct Piece<'a> {
     index: &'a Index,
     words: &'a [Token],
     name: Name,
-    sort: Sort,
+    sort: SearchedTextKind,
     /// Runs of consecutive words as names, by the places of their first and last words.
     runs: FxHashMap<(usize, usize), Name>,
 }
@@ -99,13 +99,13 @@ pub(crate) fn parted_at_digits(text: &str) -> Option<String> {
 }
 
 /// The names of one class in a text.
-pub(crate) fn find(names: Names<'_>, text: &[Token], sort: Sort) -> Vec<Inside> {
+pub(crate) fn find(names: Names<'_>, text: &[Token], sort: SearchedTextKind) -> Vec<NameInText> {
     let class = names.index.class;
     let words = merge_tokens(text.to_vec(), class);
     let mut found = Vec::new();
     for start in (0..=words.len().saturating_sub(WORDS_MAX + 1 - STEP_WORDS)).step_by(STEP_WORDS) {
         let words = words.get(start..words.len().min(start + WORDS_MAX)).unwrap_or_default();
-        let name = names.index.read(plain(words), sort == Sort::Text);
+        let name = names.index.read(plain(words), sort == SearchedTextKind::Text);
         let mut piece = Piece { index: names.index, words, name, sort, runs: FxHashMap::default() };
         for (at, common) in names.index.within(&piece.name, words) {
             if let Some(place) = names.place_within_text(at) {
@@ -113,14 +113,14 @@ pub(crate) fn find(names: Names<'_>, text: &[Token], sort: Sort) -> Vec<Inside> 
             }
         }
     }
-    if sort != Sort::NameOfKind {
+    if sort != SearchedTextKind::NameOfKind {
         found.extend(phrases::of(&words, class).into_iter().flat_map(|phrase| named_by(names, &words, phrase, sort)));
     }
     found
 }
 
 /// The names that are like a phrase of a text.
-fn named_by(names: Names<'_>, text: &[Token], phrase: Range<usize>, sort: Sort) -> Vec<Inside> {
+fn named_by(names: Names<'_>, text: &[Token], phrase: Range<usize>, sort: SearchedTextKind) -> Vec<NameInText> {
     let Some(words) = text.get(phrase).filter(|words| words.len() < text.len()) else { return Vec::new() };
     // Only a comma within the phrase says which word is the surname.
     let word = |(word, at): (&Token, u32)| Token {
@@ -130,7 +130,7 @@ fn named_by(names: Names<'_>, text: &[Token], phrase: Range<usize>, sort: Sort) 
     };
     let tokens: Vec<Token> = words.iter().zip(0..).map(word).collect();
     // A name is compared as a whole, so a part of it must be all of a listed one: `Andrew M Harris` is not `M Harris`.
-    let equal: Option<Vec<usize>> = (sort != Sort::Text).then(|| names.equal_to(&tokens).collect());
+    let equal: Option<Vec<usize>> = (sort != SearchedTextKind::Text).then(|| names.equal_to(&tokens).collect());
     if equal.as_ref().is_some_and(Vec::is_empty) {
         return Vec::new();
     }
@@ -143,10 +143,10 @@ fn named_by(names: Names<'_>, text: &[Token], phrase: Range<usize>, sort: Sort) 
             Class::Person => comparison.score().min(100 - OTHER_WORDS),
             Class::Organization | Class::Craft => comparison.score().saturating_sub(OTHER_WORDS),
         };
-        let is_meant = || !comparison.is_by_chance(Setting::Phrase) && !comparison.takes_legal_form_for_initials();
+        let is_meant = || !comparison.is_by_chance(QueryContext::Phrase) && !comparison.takes_legal_form_for_initials();
         let place = names.place_within_text(at).filter(|_| score > 0 && is_meant())?;
         let run = Vec::from_iter(words.iter().map(|word| word.written.as_str())).join(" ");
-        Some(Inside {
+        Some(NameInText {
             place,
             score,
             reasons: comparison.reasons(),
@@ -167,10 +167,10 @@ fn plain(words: &[Token]) -> Vec<Token> {
 
 impl Piece<'_> {
     /// `alike` are the words of the text that are like one of the listed name.
-    fn best_run(&mut self, place: Place, listed: &Name, alike: Places) -> Option<Inside> {
+    fn best_run(&mut self, place: Place, listed: &Name, alike: Places) -> Option<NameInText> {
         let length = (listed.all().count_ones() <= NAME_WORDS_MAX).then(|| listed.core().count_ones())?;
         let is_alike = |at: &usize| alike & (1 << at) != 0;
-        let mut best: Option<Inside> = None;
+        let mut best: Option<NameInText> = None;
         for first in (0..self.words.len()).filter(is_alike) {
             let main = self.name.main;
             let is_minor = |at: usize| main & (1 << at) == 0 || minor_words::is_assimilated_article(self.words, at);
@@ -188,7 +188,7 @@ impl Piece<'_> {
         best
     }
 
-    fn compare(&mut self, place: Place, listed: &Name, first: usize, last: usize) -> Option<Inside> {
+    fn compare(&mut self, place: Place, listed: &Name, first: usize, last: usize) -> Option<NameInText> {
         // A legal form or a particle beside the run belongs to it, if the listed name has it, too.
         let is_listed = |at: &usize| {
             let letters = self.words.get(*at).filter(|_| self.name.main & (1 << at) == 0).map(|word| &word.letters);
@@ -203,10 +203,10 @@ impl Piece<'_> {
         }
         let other_words = (self.name.main & !places(first, last)).count_ones();
         // A name and a short text are compared as a whole.
-        if other_words == 0 && (self.sort != Sort::Text || self.words.len() <= SHORT_TEXT_WORDS) {
+        if other_words == 0 && (self.sort != SearchedTextKind::Text || self.words.len() <= SHORT_TEXT_WORDS) {
             return None;
         }
-        let is_craft = listed.class == Class::Craft && self.sort != Sort::NameOfKind;
+        let is_craft = listed.class == Class::Craft && self.sort != SearchedTextKind::NameOfKind;
         let is_of_shipping = is_craft && self.is_of_shipping(first, last);
         let is_ship = is_of_shipping || (listed.class == Class::Craft && self.has_ship_prefix(first));
         // Many ships have the name of a person.
@@ -219,7 +219,7 @@ impl Piece<'_> {
         // Within a name, a word that is only like a ship's, or has three letters, is mostly a given name.
         let is_loose_ship = || cost > 0.0 || run.letters(run.main).len() <= dictionary::CODE_LETTERS;
         let may_be_other_name = may_be_other_name
-            || (listed.class == Class::Craft && !is_ship && self.sort == Sort::Name && is_loose_ship());
+            || (listed.class == Class::Craft && !is_ship && self.sort == SearchedTextKind::Name && is_loose_ship());
         let before = first.checked_sub(1).and_then(|at| self.words.get(at));
         // `Yusuf Abbas` is not the name of `Ibrahim Yusuf Abbas`.
         let after = self.words.get(last + 1).filter(|word| !word.follows_comma);
@@ -234,10 +234,12 @@ impl Piece<'_> {
         // unless the other word is known from names.
         let other = self.words.get((self.name.main & !places(first, last)).trailing_zeros() as usize);
         let may_be_one_name = other_words == 1
-            && other.is_some_and(|word| may_be_in_name(word) && (self.sort == Sort::NameOfKind || is_of_people(word)));
+            && other.is_some_and(|word| {
+                may_be_in_name(word) && (self.sort == SearchedTextKind::NameOfKind || is_of_people(word))
+            });
         let is_enough = match (listed.class, (listed.core() & listed.needed).count_ones()) {
             (class, _) if !is_whole && (class != Class::Person || is_continued) => false,
-            _ if lacks == Lacks::Last && self.sort != Sort::Text => false,
+            _ if lacks == Lacks::Last && self.sort != SearchedTextKind::Text => false,
             _ if lacks == Lacks::Last && ends_with_only_surname(listed) => false,
             _ if (lacks == Lacks::Last || (!is_whole && is_of_syllables(listed))) && !has_own_word() => false,
             (Class::Person, ..=1) => false,
@@ -245,7 +247,7 @@ impl Piece<'_> {
             _ if is_of_shipping && cost == 0.0 && words.iter().any(|it| it.written.contains(char::is_alphabetic)) => {
                 true
             }
-            _ if comparison.is_by_chance(Setting::Within { is_ship }) => false,
+            _ if comparison.is_by_chance(QueryContext::Within { is_ship }) => false,
             (Class::Organization, 2..) if cost == 0.0 && comparison.has_listed_form() => true,
             (_, ..=1) => !may_be_other_name,
             (class, _) => {
@@ -256,7 +258,7 @@ impl Piece<'_> {
                 comparison.rarity_in_text() >= bits + BITS_PER_COST * (cost - SPELLING_COST).max(0.0)
             }
         };
-        is_enough.then(|| Inside {
+        is_enough.then(|| NameInText {
             place,
             score: comparison.score().saturating_sub(OTHER_WORDS),
             reasons: comparison.reasons(),

@@ -5,14 +5,14 @@ use std::collections::BTreeMap;
 
 use comity_core::subjects::subject::{self, Subject};
 
-use crate::comparison::chance::Setting;
+use crate::comparison::chance::QueryContext;
 use crate::comparison::{Comparison, SCORE_AT_ALLOWANCE};
 use crate::customer::Customer;
-use crate::evidence::{Evidence, NameMatch, SAME_BIRTH_DAY, Whose};
+use crate::evidence::{Evidence, MatchedWords, NameMatch, SAME_BIRTH_DAY};
 use crate::garbled::{is_garbled, is_unreadable};
 use crate::glued::TextLetters;
 use crate::holders::{self, NameQuery};
-use crate::inside::{SHORT_TEXT_WORDS, Sort, TEXT_LETTERS_MIN};
+use crate::inside::{SHORT_TEXT_WORDS, SearchedTextKind, TEXT_LETTERS_MIN};
 use crate::letters::{Script, Token, tokens};
 use crate::listed::{NameIndex, Place, may_be_of_person};
 use crate::listed_subject::ListedSubject;
@@ -139,7 +139,7 @@ impl NameIndex {
                 if comparison.has_most_words() {
                     let reasons = comparison.reasons();
                     let name = NameMatch { position, score, reasons, has_kind: true, has_other_syllable: false };
-                    found.entry(subject).or_default().add(Whose::Customer, name);
+                    found.entry(subject).or_default().add(MatchedWords::Customer, name);
                 }
             }
         }
@@ -177,7 +177,7 @@ impl NameIndex {
                     has_kind: false,
                     has_other_syllable: false,
                 };
-                found.entry(subject).or_default().add(Whose::Customer, name);
+                found.entry(subject).or_default().add(MatchedWords::Customer, name);
             }
         }
     }
@@ -194,7 +194,7 @@ impl NameIndex {
                 let reasons = vec![Reason::OtherSpelling { customer: run.clone(), listed: names.written(at).into() }];
                 let name =
                     NameMatch { position, score: GLUED_SCORE, reasons, has_kind: false, has_other_syllable: false };
-                found.entry(subject).or_default().add(Whose::Glued(run, has_other_party), name);
+                found.entry(subject).or_default().add(MatchedWords::Glued(run, has_other_party), name);
             }
         }
     }
@@ -203,9 +203,9 @@ impl NameIndex {
         let text = &*asked.text;
         let class = asked.class;
         let sort = match class {
-            _ if asked.is_text => Sort::Text,
-            None => Sort::Name,
-            Some(_) => Sort::NameOfKind,
+            _ if asked.is_text => SearchedTextKind::Text,
+            None => SearchedTextKind::Name,
+            Some(_) => SearchedTextKind::NameOfKind,
         };
         let tokens = asked.words(&inside::set_apart(text));
         // Numbers with a letter before or after them are no name.
@@ -227,9 +227,9 @@ impl NameIndex {
         };
         let classes = self.classes().filter(|names| may_be_there(names.index.class));
         for inside in classes.flat_map(|names| inside::find(names, &tokens, sort)).filter(|it| it.score >= least) {
-            let inside::Inside { place: (subject, position), score, reasons, run, other_words } = inside;
+            let inside::NameInText { place: (subject, position), score, reasons, run, other_words } = inside;
             let name = NameMatch { position, score, reasons, has_kind: false, has_other_syllable: false };
-            found.entry(subject).or_default().add(Whose::Run(run, other_words > 1), name);
+            found.entry(subject).or_default().add(MatchedWords::Run(run, other_words > 1), name);
         }
     }
 
@@ -240,7 +240,7 @@ impl NameIndex {
         }
         let mut add = |(subject, position): Place, score, reasons, has_other_syllable| {
             let has_kind = name.has_kind && self.has_kind(subject);
-            let whose = if name.is_holder { Whose::Holder(text.to_owned()) } else { Whose::Customer };
+            let whose = if name.is_holder { MatchedWords::Holder(text.to_owned()) } else { MatchedWords::Customer };
             let name = NameMatch { position, score, reasons, has_kind, has_other_syllable };
             found.entry(subject).or_default().add(whose, name);
         };
@@ -258,7 +258,7 @@ impl NameIndex {
         let is_unknown = is_garbled(text) || tokens.iter().any(|token| token.script == Script::Other);
         let mut problem = is_unknown.then_some(NotChecked::UnknownLetters);
         let mut has_name = false;
-        let setting = if name.is_text { Setting::Text } else { Setting::Name };
+        let setting = if name.is_text { QueryContext::Text } else { QueryContext::Name };
         let may_be = |other| class.is_none_or(|class| class == other) || is_ship_as_firm(&tokens, class, other);
         for names in self.classes().filter(|names| may_be(names.index.class)) {
             let index = names.index;

@@ -18,7 +18,7 @@ use comity_core::values::canonical::Hex32;
 use comity_import::spreadsheet::parse_map;
 use comity_import::{ImportError, ensure_text};
 use comity_screen::html::{self, FormPage, ReportLinks};
-use comity_screen::{Documents, FileSettings, Heading, Interface, SPREADSHEET_ADVICE, TypedCustomer};
+use comity_screen::{Documents, FileSettings, Interface, SPREADSHEET_ADVICE, ScreeningContext, TypedCustomer};
 use indicatif::ProgressBar;
 use tempfile::NamedTempFile;
 use tokio::sync::{Semaphore, watch};
@@ -168,10 +168,10 @@ impl Page {
         let token = Hex32(random).to_string();
         let at = comity_system::now();
         let receipt = self.receipts.as_ref().map(|it| it.begin(screening, None, (at, settings))).transpose()?;
-        let heading = Heading {
+        let heading = ScreeningContext {
             file_sha256: customers.sha256(),
             warnings: [about_proof, warnings].concat(),
-            ..Heading::new(at, Interface::Page, screened, screening.lists(), &max_ages)
+            ..ScreeningContext::new(at, Interface::Page, screened, screening.lists(), &max_ages)
         };
         let mut documents = Documents::new(screening, heading, receipt.as_ref());
         let ended = customers.screen_with_receipt(screening, &ProgressBar::hidden(), receipt, |answers| {

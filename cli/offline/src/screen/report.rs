@@ -6,8 +6,8 @@ use comity_names::MATCHER_VERSION;
 use comity_screen::html::{self, Findings, ReportPage};
 use comity_screen::rows::{CsvRows, results};
 use comity_screen::{
-    Alert, Answer, Changes, Counts, EarlierDecisions, Heading, LeftOut, ListFault, ListFaultCause, ListHit, ListInfo,
-    NotClearedReason, Outcome, OutcomeKind, ReceiptWriter, Screening, Tally,
+    Alert, Answer, Changes, Counts, EarlierDecisions, LeftOut, ListFault, ListFaultCause, ListHit, ListInfo,
+    NotClearedReason, Outcome, OutcomeKind, ReceiptWriter, Screening, ScreeningContext, Tally,
 };
 use serde::Serialize;
 
@@ -26,7 +26,7 @@ const OWNERS: &str = "Owners are not checked: a measure can also cover what a li
 pub(super) struct Report<'a> {
     output: &'a mut Output,
     screening: &'a Screening,
-    heading: Heading,
+    heading: ScreeningContext,
     rows: Vec<Vec<String>>,
     duties: BTreeSet<String>,
     tally: Tally,
@@ -62,7 +62,7 @@ impl<'a> Report<'a> {
     pub(super) fn begin(
         output: &'a mut Output,
         screening: &'a Screening,
-        heading: Heading,
+        heading: ScreeningContext,
         receipt: Option<&ReceiptWriter>,
     ) -> Result<Self, Failure> {
         let (lists, min_score) = (screening.lists(), f64::from(screening.min_score()) / 100.0);

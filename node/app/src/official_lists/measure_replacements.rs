@@ -4,7 +4,9 @@ use std::collections::BTreeSet;
 
 use comity_core::approvals::action::{BatchAction, CommandAction};
 use comity_core::list::{Entry, EntryId, Measure, MeasureId, MeasureStanding};
-use comity_core::official::gaps::{Gap, GapId, GapKind, GivenParts, History, MissingParts, Move, Pairing, cites};
+use comity_core::official::gaps::{
+    Gap, GapId, GapKind, GivenParts, History, MissingParts, Pairing, ProgrammeMove, cites,
+};
 use comity_core::values::edtf::PartialDate;
 use comity_core::{MemberId, SpiffeId};
 
@@ -82,7 +84,7 @@ impl OfficialLists {
                 // A measure that is being replaced stands where its successor does.
                 let successor = unfinished.iter().find(|(replaced, _)| replaced.id == old.id).map(|(_, by)| *by);
                 let record = pairing.live_record_of(successor.unwrap_or(old))?;
-                Some(Move::of(old, record, part, &histories)?.since.day)
+                Some(ProgrammeMove::of(old, record, part, &histories)?.since.day)
             };
             let replace = |old: &Measure, new: &Measure| MeasureReplacement::new(&entry.id, old, new, moved(old));
             if open.of(gap).is_some() || (!unfinished.is_empty() && open.ending.contains_key(&entry.id)) {

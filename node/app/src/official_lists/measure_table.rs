@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use comity_core::SpiffeId;
 use comity_core::list::{EntryId, Measure};
-use comity_core::official::gaps::{Gap, GapId, GapKind, ListedMeasure, MissingDetail, Move, Pairing};
+use comity_core::official::gaps::{Gap, GapId, GapKind, ListedMeasure, MissingDetail, Pairing, ProgrammeMove};
 
 use crate::boxed::boxed;
 use crate::error::AppError;
@@ -57,7 +57,8 @@ impl OfficialLists {
             for &measure in &measures {
                 let fits_no_record = !records.is_empty() && differing.contains(&measure);
                 let live = pairing.live_record_of(measure);
-                let moved = live.zip(part).and_then(|(record, part)| Move::of(measure, record, part, &histories));
+                let moved =
+                    live.zip(part).and_then(|(record, part)| ProgrammeMove::of(measure, record, part, &histories));
                 let left = pairing.record_of(measure).filter(|_| live.is_none());
                 let is_about_it = |gap: &Gap| match gap.kind {
                     _ if matches!(gap.detail, Some(MissingDetail::Measures { .. })) => {

@@ -49,7 +49,7 @@ pub use self::history::{History, RecordText};
 pub use self::listed_measure::{GivenParts, ListedMeasure, MissingParts};
 pub use self::listings::Listings;
 pub use self::missing_detail::MissingDetail;
-pub use self::moved::Move;
+pub use self::moved::ProgrammeMove;
 pub use self::pairing::{Pairing, cites};
 pub use self::removed::{RemovedDetails, RemovedDigests};
 pub use self::reviewed::close_reviewed;

@@ -31,7 +31,7 @@ const ONE_WORD_SCORE: u8 = 97;
 
 /// What the asked words are.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Setting {
+pub(crate) enum QueryContext {
     /// The asked words are given as a name.
     Name,
     /// The asked words are a whole text.
@@ -44,18 +44,18 @@ pub(crate) enum Setting {
 
 impl Comparison<'_> {
     /// Whether it is no hit, whatever its score.
-    pub(crate) fn is_by_chance(&self, setting: Setting) -> bool {
+    pub(crate) fn is_by_chance(&self, setting: QueryContext) -> bool {
         // The words of a listed name's remark cannot stand in for missing words of the name itself.
         if self.listed.has_remark && self.missing & self.listed.core() != 0 {
             return true;
         }
         // One short word, such as `Rent`, is like too many names to be taken for one because it fills a cell.
-        let is_loose = setting == Setting::Text && is_one_short_word(self.asked) && self.score() < ONE_WORD_SCORE;
-        let setting = if is_loose { Setting::Phrase } else { setting };
+        let is_loose = setting == QueryContext::Text && is_one_short_word(self.asked) && self.score() < ONE_WORD_SCORE;
+        let setting = if is_loose { QueryContext::Phrase } else { setting };
         let mut pairs = self.main_pairs();
         match (pairs.next(), pairs.next(), pairs.next()) {
             _ if self.is_other_romanisation() => false,
-            _ if setting == Setting::Phrase && self.has_weak_surname() => true,
+            _ if setting == QueryContext::Phrase && self.has_weak_surname() => true,
             (Some(only), None, _) if only.likeness == Likeness::Equal => !self.is_equal_word_meant(only, setting),
             (Some(only), None, _) => !self.is_similar_word_meant(only, setting),
             (Some(_), Some(_), None) => {
@@ -87,12 +87,12 @@ impl Comparison<'_> {
             Likeness::Equal => true,
             _ if is_english => false,
             Likeness::Spelling => true,
-            Likeness::Similar => self.is_similar_word_meant(pair, Setting::Name),
+            Likeness::Similar => self.is_similar_word_meant(pair, QueryContext::Name),
             Likeness::Shortened => false,
         })
     }
 
-    fn is_equal_word_meant(&self, only: &Pair, setting: Setting) -> bool {
+    fn is_equal_word_meant(&self, only: &Pair, setting: QueryContext) -> bool {
         // Many firms end in an ordinary word and some legal form, so within a text that must be the listed one.
         let lacks_form = self.asked.class == Class::Organization && self.missing != 0 && !self.has_same_form();
         let letters = self.asked.letters(only.asked);
@@ -101,17 +101,19 @@ impl Comparison<'_> {
         match setting {
             _ if self.is_given_as_name(setting) => true,
             _ if self.has_only_ordinary_words() => self.is_marked(setting) && !lacks_form,
-            Setting::Name | Setting::Text => true,
-            Setting::Phrase if self.asked.class == Class::Person => is_unknown && letters.len() >= WITHOUT_FORM_LETTERS,
-            Setting::Phrase if is_unknown && has_all_words && letters.len() >= MISSPELT_LETTERS => true,
-            Setting::Phrase | Setting::Within { .. } => {
+            QueryContext::Name | QueryContext::Text => true,
+            QueryContext::Phrase if self.asked.class == Class::Person => {
+                is_unknown && letters.len() >= WITHOUT_FORM_LETTERS
+            }
+            QueryContext::Phrase if is_unknown && has_all_words && letters.len() >= MISSPELT_LETTERS => true,
+            QueryContext::Phrase | QueryContext::Within { .. } => {
                 !lacks_form || self.is_marked(setting) || letters.len() >= WITHOUT_FORM_LETTERS
             }
         }
     }
 
     /// Unlike `Zamora` for `CAMORRA`, or `Mace` for `MATSA`.
-    fn is_similar_word_meant(&self, only: &Pair, setting: Setting) -> bool {
+    fn is_similar_word_meant(&self, only: &Pair, setting: QueryContext) -> bool {
         let asked = self.asked.letters(only.asked);
         let listed = self.listed.letters(only.listed);
         let shorter = asked.len().min(listed.len());
@@ -136,10 +138,12 @@ impl Comparison<'_> {
         let is_long = has_most_letters && listed.len() >= UNMARKED_LETTERS;
         let is_rare = !is_all_ordinary(self.listed, only.listed) && !dictionary::is_of_people(&listed);
         let stands_out = match setting {
-            Setting::Phrase if self.asked.class == Class::Person => return false,
-            Setting::Name | Setting::Text => !is_in_latin(self.asked) || !is_in_latin(self.listed),
-            Setting::Phrase if is_rare && self.is_firm_in_other_script(only) => true,
-            Setting::Phrase | Setting::Within { .. } => self.is_marked(setting) && asked.len() >= MISSPELT_LETTERS,
+            QueryContext::Phrase if self.asked.class == Class::Person => return false,
+            QueryContext::Name | QueryContext::Text => !is_in_latin(self.asked) || !is_in_latin(self.listed),
+            QueryContext::Phrase if is_rare && self.is_firm_in_other_script(only) => true,
+            QueryContext::Phrase | QueryContext::Within { .. } => {
+                self.is_marked(setting) && asked.len() >= MISSPELT_LETTERS
+            }
         };
         !is_ordinary && (stands_out || (is_long && is_rare))
     }
@@ -196,7 +200,7 @@ impl Comparison<'_> {
 
     /// Whether it has the listed legal form, which marks even ordinary words as the name of a firm.
     pub(crate) fn has_listed_form(&self) -> bool {
-        self.is_marked(Setting::Text) && (self.missing == 0 || self.has_same_form())
+        self.is_marked(QueryContext::Text) && (self.missing == 0 || self.has_same_form())
     }
 
     /// Whether the asked name has a word for a group that the listed one has, too, such as `حركة` for `Movement`.
@@ -210,13 +214,13 @@ impl Comparison<'_> {
         self.asked.words(self.extra).any(|term| is_listed(&term.word.letters))
     }
 
-    fn is_given_as_name(&self, setting: Setting) -> bool {
-        setting == Setting::Name || (setting == Setting::Text && self.is_marked(setting))
+    fn is_given_as_name(&self, setting: QueryContext) -> bool {
+        setting == QueryContext::Name || (setting == QueryContext::Text && self.is_marked(setting))
     }
 
     /// Whether a legal form, a word of shipping or the word for a movement says that the asked words are a name.
-    fn is_marked(&self, setting: Setting) -> bool {
-        setting == Setting::Within { is_ship: true } || self.asked.marks().next().is_some()
+    fn is_marked(&self, setting: QueryContext) -> bool {
+        setting == QueryContext::Within { is_ship: true } || self.asked.marks().next().is_some()
     }
 
     /// Whether all asked words that match the listed name are ordinary words.

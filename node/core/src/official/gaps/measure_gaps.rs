@@ -10,7 +10,7 @@ use crate::official::gaps::gap::{Gap, GapId, GapKind, Remedy};
 use crate::official::gaps::history::{History, RecordText};
 use crate::official::gaps::listed_measure::GivenParts;
 use crate::official::gaps::missing_detail::MissingDetail;
-use crate::official::gaps::moved::Move;
+use crate::official::gaps::moved::ProgrammeMove;
 use crate::subjects::subject::Slug;
 use crate::values::edtf::PartialDate;
 
@@ -24,7 +24,7 @@ pub(super) fn moved_programme(sources: &EntrySources<'_>, basis: &Gap) -> Option
     let mut causes = Vec::new();
     for measure in pairing.measures() {
         let Some(record) = pairing.live_record_of(measure) else { continue };
-        let Some(moved) = Move::of(measure, record, sources.part, sources.histories) else { continue };
+        let Some(moved) = ProgrammeMove::of(measure, record, sources.part, sources.histories) else { continue };
         lost.extend(moved.lost);
         present.extend(record.last.designation.subject.programmes.iter().map(|it| it.code.clone()));
         records.insert(record.record().clone());
@@ -52,7 +52,7 @@ pub(super) fn differing_measures(sources: &EntrySources<'_>, basis: &Gap) -> Vec
         let Some(record) = pairing.live_record_of(measure) else { continue };
         let Some(listed) = pairing.listed(measure, &BTreeSet::new(), &GivenParts::default()) else { continue };
         let differences = listed.differences(measure).join("; ");
-        if differences.is_empty() || Move::of(measure, record, sources.part, sources.histories).is_some() {
+        if differences.is_empty() || ProgrammeMove::of(measure, record, sources.part, sources.histories).is_some() {
             continue;
         }
         let ends = pairing.measures().len() == 1 && listed.leaves_nothing_of(measure);

@@ -9,13 +9,13 @@ use crate::records::proposal::PublicPart;
 
 /// A measure's record has none of some of its programmes any more.
 #[derive(Debug)]
-pub struct Move<'a> {
+pub struct ProgrammeMove<'a> {
     pub(super) lost: BTreeSet<String>,
     /// The first text of the record without them.
     pub since: &'a RecordText,
 }
 
-impl<'a> Move<'a> {
+impl<'a> ProgrammeMove<'a> {
     /// `record` is the live one on which the measure stands, and `histories` are all of the subject. A programme that a
     /// member has named in its own words is never lost.
     pub fn of(measure: &Measure, record: &'a History, part: &PublicPart, histories: &[History]) -> Option<Self> {
