@@ -303,7 +303,7 @@ impl Reader<'_> {
         let listed_on = listings.iter().filter_map(|text| written_dates::listed_on(text)).chain(days).min();
         let (texts, mut amended) = self.texts_and_days(CONTROL_DATE);
         for text in texts {
-            match dates::saved_of_list(&text, self.orders.control_date) {
+            match dates::parse_saved_listing_date(&text, self.orders.control_date) {
                 Some(day) => amended.push(day),
                 None => self.unread.push((CONTROL_DATE.to_owned(), text)),
             }
@@ -400,7 +400,7 @@ impl Reader<'_> {
         let mut dates = Vec::new();
         for cell in self.dated(BIRTH_DATE) {
             let (found, is_whole) = match (cell.is_number, cell.text()) {
-                (false, text) => match dates::parse_saved_date(text, self.orders.birth_date) {
+                (false, text) => match dates::parse_saved_birth_date(text, self.orders.birth_date) {
                     Some(day) => (vec![DateRange::single(day)], true),
                     None => written_dates::read(text),
                 },

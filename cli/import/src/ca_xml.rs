@@ -113,7 +113,7 @@ fn designation(
     }));
     subject.programmes.push(Programme { authority: "CA-GAC".to_owned(), code: regime.to_owned() });
     let stated = text(record, "DateOfListing");
-    let listed_on = stated.and_then(|day| dates::in_any_order(day, dates::saved_of_list));
+    let listed_on = stated.and_then(|day| dates::in_any_order(day, dates::parse_saved_listing_date));
     unread.extend(stated.filter(|_| listed_on.is_none()).map(|day| ("DateOfListing".to_owned(), day.to_owned())));
     let place = [schedule.map(|schedule| format!("Schedule {schedule}")), Some(format!("item {item}"))];
     Designation {
@@ -143,7 +143,7 @@ fn name(full: &str, kind: NameKind) -> Name {
 /// Reads `1965-07-15 OR 1969-09-28`. `None` if any part is not a date.
 fn birth_dates(text: &str) -> Option<Vec<DateRange>> {
     let date = |text: &str| {
-        dates::parse(text).or_else(|| dates::in_any_order(text, dates::parse_saved_date).map(DateRange::single))
+        dates::parse(text).or_else(|| dates::in_any_order(text, dates::parse_saved_birth_date).map(DateRange::single))
     };
     // The word in `circa 1965 or 1966` is about both.
     let (text, is_circa) = dates::strip_circa(text);

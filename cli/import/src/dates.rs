@@ -17,5 +17,5 @@ pub use self::day_order::{DayOrder, UnknownDayOrder};
 pub(crate) use self::months::{any_month, month};
 pub(crate) use self::numbers::{is_serial, of_serial};
 pub(crate) use self::parts::{FIRST_YEAR, LAST_YEAR};
-pub(crate) use self::saved::{in_any_order, parse_saved_date, saved_of_list};
+pub(crate) use self::saved::{in_any_order, parse_saved_birth_date, parse_saved_listing_date};
 pub use self::typed::typed_date;

@@ -134,8 +134,8 @@ impl Grid {
             return dates::of_serial(days, self.is_from_1904).map(DateRange::single);
         }
         let saved = || match order {
-            Some(order) => dates::parse_saved_date(text, order),
-            None => dates::in_any_order(text, dates::parse_saved_date),
+            Some(order) => dates::parse_saved_birth_date(text, order),
+            None => dates::in_any_order(text, dates::parse_saved_birth_date),
         };
         dates::typed_date(text).or_else(|| saved().map(DateRange::single))
     }

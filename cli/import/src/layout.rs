@@ -166,8 +166,8 @@ impl Layout {
     /// The date in a cell above the header, if it is unambiguous.
     pub(crate) fn day_above(&self, text: &str) -> Option<PartialDate> {
         match self.order {
-            Some(order) => dates::saved_of_list(text, order),
-            None => dates::in_any_order(text, dates::saved_of_list),
+            Some(order) => dates::parse_saved_listing_date(text, order),
+            None => dates::in_any_order(text, dates::parse_saved_listing_date),
         }
     }
 }

@@ -77,7 +77,7 @@ impl<'a> Table<'a> {
                 let order = self.layout.dates.get(&at);
                 let text = if order.is_some() { record_number(text) } else { Cow::Borrowed(text) };
                 let is_birth = self.layout.births.contains(&column.as_str());
-                let read = if is_birth { dates::parse_saved_date } else { dates::saved_of_list };
+                let read = if is_birth { dates::parse_saved_birth_date } else { dates::parse_saved_listing_date };
                 let day = order.and_then(|order| self.since_1904(&text).or_else(|| read(&text, *order)));
                 match day {
                     Some(day) => child.push_text(day.to_string()),

@@ -46,7 +46,7 @@ impl CsvRows {
             without_hit("nothing found", &format!("in {}; owners are not checked{namesakes}", self.lists))
         });
         let dismissed = answer.dismissed.iter().map(with_cells);
-        results(answer).chain(dismissed).chain(clear.map(|cells| (cells, None))).map(|(cells, hit)| {
+        verdict_cells(answer).chain(dismissed).chain(clear.map(|cells| (cells, None))).map(|(cells, hit)| {
             let duties: BTreeSet<String> = hit.iter().flat_map(|hit| hit.entry.duties()).collect();
             let more =
                 [Vec::from_iter(duties).join(" "), hit.map(|hit| hit.entry.primary_name.clone()).unwrap_or_default()];
@@ -73,7 +73,7 @@ fn review_of_unchecked(answer: &Answer<'_>) -> [String; 4] {
 }
 
 /// The cells from the verdict to the measures: for each hit, and for a customer that was not checked.
-pub fn results<'a>(answer: &'a Answer<'a>) -> impl Iterator<Item = ([String; 6], Option<&'a ListHit<'a>>)> {
+pub fn verdict_cells<'a>(answer: &'a Answer<'a>) -> impl Iterator<Item = ([String; 6], Option<&'a ListHit<'a>>)> {
     let hits = answer.hits.iter().map(with_cells);
     let verdict = if answer.is_unchecked() { "not checked" } else { "dismissed" };
     hits.chain(answer.not_checked_in_words().map(|cause| (without_hit(verdict, &cause), None)))

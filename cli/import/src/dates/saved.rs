@@ -8,12 +8,12 @@ use super::numbers::{is_serial, of_serial, three_numbers, without_time};
 use super::parts::{date, digits, is_of_this_calendar, plain, unambiguous_parts};
 
 /// A date of birth. It may have only a month and a year.
-pub(crate) fn parse_saved_date(text: &str, order: DayOrder) -> Option<PartialDate> {
+pub(crate) fn parse_saved_birth_date(text: &str, order: DayOrder) -> Option<PartialDate> {
     read(text, order, false)
 }
 
 /// The day on which a list changed: the year of `3/26/26` is 2026.
-pub(crate) fn saved_of_list(text: &str, order: DayOrder) -> Option<PartialDate> {
+pub(crate) fn parse_saved_listing_date(text: &str, order: DayOrder) -> Option<PartialDate> {
     read(text, order, true)
 }
 
@@ -117,9 +117,9 @@ mod tests {
             ("7/2/1340", DayOrder::DayFirst, None),
             ("07/02/2504", DayOrder::DayFirst, None),
         ] {
-            assert_eq!(parse_saved_date(text, order).map(|d| d.to_string()).as_deref(), expected, "{text}");
+            assert_eq!(parse_saved_birth_date(text, order).map(|d| d.to_string()).as_deref(), expected, "{text}");
         }
-        let listed = saved_of_list("3/26/26", DayOrder::DayFirst).map(|day| day.to_string());
+        let listed = parse_saved_listing_date("3/26/26", DayOrder::DayFirst).map(|day| day.to_string());
         assert_eq!(listed.as_deref(), Some("2026-03-26"));
     }
 
@@ -127,7 +127,7 @@ mod tests {
     fn a_date_of_unknown_order_is_read_only_if_unambiguous() {
         for (text, expected) in [("25.3.2026", Some("2026-03-25")), ("3/25/26", Some("2026-03-25")), ("4.3.2026", None)]
         {
-            let day = in_any_order(text, saved_of_list).map(|day| day.to_string());
+            let day = in_any_order(text, parse_saved_listing_date).map(|day| day.to_string());
             assert_eq!(day.as_deref(), expected, "{text}");
         }
     }

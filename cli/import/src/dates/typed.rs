@@ -4,7 +4,7 @@ use comity_core::values::edtf::DateRange;
 
 use super::claim::parse;
 use super::parts::{FIRST_YEAR, plain};
-use super::saved::{in_any_order, parse_saved_date};
+use super::saved::{in_any_order, parse_saved_birth_date};
 
 /// Reads `4 March 1961`, `March 4, 1961`, `25.3.1961` or `1961/03/04`, in the digits of any script. `None` if the date is ambiguous, like
 /// `4.3.1961`, or has no century.
@@ -19,7 +19,7 @@ pub fn typed_date(text: &str) -> Option<DateRange> {
     // Five digits would be read as a spreadsheet's serial number, which nobody types.
     let is_number = text.len() != 8 && text.bytes().all(|byte| byte.is_ascii_digit());
     let is_typed = !is_number && !has_short_year(&text);
-    in_any_order(&text, parse_saved_date).filter(|_| is_typed).map(DateRange::single)
+    in_any_order(&text, parse_saved_birth_date).filter(|_| is_typed).map(DateRange::single)
 }
 
 fn has_short_year(text: &str) -> bool {

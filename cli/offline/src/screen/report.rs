@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_names::MATCHER_VERSION;
 use comity_screen::html::{self, Findings, ReportPage};
-use comity_screen::rows::{CsvRows, results};
+use comity_screen::rows::{CsvRows, verdict_cells};
 use comity_screen::{
     Alert, Answer, Changes, Counts, EarlierDecisions, LeftOut, ListFault, ListFaultCause, ListHit, ListInfo,
     NotClearedReason, Outcome, OutcomeKind, ReceiptWriter, Screening, ScreeningContext, Tally,
@@ -110,7 +110,9 @@ impl<'a> Report<'a> {
         } else {
             name
         };
-        for ([verdict, rest @ ..], hit) in results(answer).filter(|(_, hit)| hit.is_some() || answer.is_unchecked()) {
+        for ([verdict, rest @ ..], hit) in
+            verdict_cells(answer).filter(|(_, hit)| hit.is_some() || answer.is_unchecked())
+        {
             let first = [customer.clone(), hit.map_or(verdict, ListHit::standing_in_words)];
             self.rows.push(first.iter().chain(&rest).map(|it| one_line(it)).collect());
         }

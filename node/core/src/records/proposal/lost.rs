@@ -61,7 +61,7 @@ impl PublicPart {
         let mut old = self.clone();
         let kept = Vec::from_iter(new.subject.links.iter().map(|link| numbered(link, network)));
         old.subject.links.retain(|link| !kept.contains(&numbered(link, network)));
-        collect("", &tree(&old), &tree(new), &mut lost);
+        collect("", &json_without_statements(&old), &json_without_statements(new), &mut lost);
         let paragraphs = self.statements().flat_map(|text| text.split("\n\n")).map(str::trim);
         let passages = paragraphs.flat_map(|old| lost_passages(old, new));
         lost.extend(passages.map(|passage| ("statement_of_case".to_owned(), passage)));
@@ -104,7 +104,7 @@ fn lost_passages(paragraph: &str, new: &PublicPart) -> Vec<String> {
 }
 
 /// Everything but the statement of case and its translations.
-fn tree(part: &PublicPart) -> Value {
+fn json_without_statements(part: &PublicPart) -> Value {
     serde_json::to_value(PublicPart { statement_of_case: String::new(), translations: Vec::new(), ..part.clone() })
         .unwrap_or_default()
 }
