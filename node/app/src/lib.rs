@@ -100,7 +100,7 @@ pub use official_lists::gap_report::GapReport;
 pub use official_lists::gaps::GapFilter;
 pub use official_lists::matches::MatchDecided;
 pub use official_lists::measure_table::ComparedMeasure;
-pub use official_lists::mixed::MixedText;
+pub use official_lists::mixed_subjects::MixedText;
 pub use official_lists::scopes::ScopeVersion;
 pub use official_lists::screening::{ScreenedHit, ScreeningResult};
 pub use official_lists::search::{MatchedSubject, NamedCandidate};

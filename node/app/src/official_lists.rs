@@ -17,7 +17,7 @@ pub(crate) mod matches;
 mod measure_drafts;
 mod measure_replacements;
 pub(crate) mod measure_table;
-pub(crate) mod mixed;
+pub(crate) mod mixed_subjects;
 mod notes;
 mod open_drafts;
 mod own_gaps;

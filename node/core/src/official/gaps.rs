@@ -6,10 +6,10 @@
 
 mod backing;
 mod changed;
-mod compared;
 mod comparison;
 mod delisted_before;
 mod detail;
+mod detail_comparison;
 mod draft;
 mod entry_sources;
 mod fact;
@@ -21,7 +21,7 @@ mod listings;
 mod measure_gaps;
 mod missing_detail;
 mod moved;
-mod normal;
+mod normalise;
 mod outdated;
 mod pairing;
 mod passage;

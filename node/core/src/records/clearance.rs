@@ -2,8 +2,8 @@
 
 pub mod changes;
 pub mod effects;
-mod one_name;
 mod person;
+mod unique_display_names;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -110,7 +110,7 @@ impl People {
             }
             person.check(&row, &mut violations);
         }
-        one_name::check(&people.people, &mut violations);
+        unique_display_names::check(&people.people, &mut violations);
         violations.into_result()?;
         Ok(people)
     }

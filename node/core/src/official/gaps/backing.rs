@@ -4,14 +4,14 @@ use std::collections::BTreeSet;
 
 use crate::list::EntryId;
 use crate::official::designation::Designation;
-use crate::official::gaps::compared::Compared;
+use crate::official::gaps::detail_comparison::Compared;
 use crate::official::gaps::draft::choose_primary_name;
 use crate::official::gaps::entry_sources::{EntrySources, VotedText};
 use crate::official::gaps::fact::{Fact, Field};
 use crate::official::gaps::gap::{Gap, GapId, GapKind, Remedy};
 use crate::official::gaps::history::History;
 use crate::official::gaps::missing_detail::MissingDetail;
-use crate::official::gaps::normal::letters;
+use crate::official::gaps::normalise::letters;
 use crate::records::proposal::PublicPart;
 use crate::subjects::subject::{NameKind, SourceRecord, Subject};
 

@@ -12,7 +12,7 @@ use crate::official::gaps::fact::{Fact, Facts, Field};
 use crate::official::gaps::generated::texts_in;
 use crate::official::gaps::history::History;
 use crate::official::gaps::listed_measure::is_under;
-use crate::official::gaps::normal::{letters, words};
+use crate::official::gaps::normalise::{letters, words};
 use crate::official::gaps::removed::RemovedDetails;
 use crate::values::timestamp::Timestamp;
 

@@ -6,7 +6,7 @@ use crate::list::EntryId;
 use crate::official::designation::Designation;
 use crate::official::gaps::detail::id_of;
 use crate::official::gaps::gap::GapId;
-use crate::official::gaps::normal::words;
+use crate::official::gaps::normalise::words;
 use crate::official::gaps::statement::draft_statement;
 use crate::official::gaps::union::{SourcedMissingDetail, unite};
 use crate::records::marking::Marking;

@@ -4,8 +4,8 @@
 
 use crate::list::entry_graph::EntryGraph;
 use crate::official::designation::Designation;
-use crate::official::gaps::compared::Compared;
-use crate::official::gaps::normal::{letters, sentences, words};
+use crate::official::gaps::detail_comparison::Compared;
+use crate::official::gaps::normalise::{letters, sentences, words};
 use crate::records::proposal::PublicPart;
 use crate::subjects::subject::{
     Address, Contact, CountryCode, Craft, Identifier, Link, Name, NameKind, NameQuality, Programme, Subject,

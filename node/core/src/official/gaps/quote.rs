@@ -3,7 +3,7 @@
 use crate::official::designation::Designation;
 use crate::official::gaps::fact::{Fact, Field};
 use crate::official::gaps::missing_detail::MissingDetail;
-use crate::official::gaps::normal::letters;
+use crate::official::gaps::normalise::letters;
 use crate::official::gaps::passage::{MATCH_PREFIX_LETTERS, QUOTE_MAX_CHARS, SHORTENED, quotation_of};
 use crate::official::gaps::revision::Quotation;
 use crate::official::gaps::union::SourcedMissingDetail;

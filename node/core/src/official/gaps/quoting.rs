@@ -5,7 +5,7 @@ use crate::official::gaps::entry_sources::EntrySources;
 use crate::official::gaps::fact::{Fact, Field};
 use crate::official::gaps::generated::{quotations_of, texts_in};
 use crate::official::gaps::history::History;
-use crate::official::gaps::normal::letters;
+use crate::official::gaps::normalise::letters;
 use crate::official::gaps::passage::{passages, quotation_of};
 use crate::official::gaps::revision::{Edit, Revision};
 use crate::subjects::subject::Subject;

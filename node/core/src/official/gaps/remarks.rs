@@ -9,7 +9,7 @@ use crate::official::gaps::gap::{Gap, GapId, GapKind, Remedy};
 use crate::official::gaps::generated::texts_in;
 use crate::official::gaps::history::{History, RecordText};
 use crate::official::gaps::missing_detail::MissingDetail;
-use crate::official::gaps::normal::{self, letters, words};
+use crate::official::gaps::normalise::{self, letters, words};
 use crate::official::gaps::passage::{QUOTE_MAX_CHARS, is_left_over_value};
 use crate::official::gaps::quoting::{with_posts, with_remarks};
 use crate::official::gaps::revision::{Revision, has_post};
@@ -150,7 +150,7 @@ fn as_written(record: &Designation, facts: &[Fact]) -> String {
 /// be a part of one, so the reader must see that there is more.
 fn excerpt(text: &str, is_wanted: impl Fn(&str) -> bool) -> String {
     let shown = |sentence| if is_wanted(sentence) { sentence } else { "…" };
-    let mut parts: Vec<&str> = normal::whole_sentences(text).into_iter().map(shown).collect();
+    let mut parts: Vec<&str> = normalise::whole_sentences(text).into_iter().map(shown).collect();
     parts.dedup();
     in_one_line(&parts.join(" "))
 }
@@ -202,7 +202,7 @@ fn joined(facts: &[Fact]) -> String {
 
 /// The letters of each sentence.
 fn keys<'a>(texts: impl IntoIterator<Item = &'a str>) -> BTreeSet<String> {
-    texts.into_iter().flat_map(normal::sentences).map(letters).collect()
+    texts.into_iter().flat_map(normalise::sentences).map(letters).collect()
 }
 
 fn keys_of(record: &Designation) -> BTreeSet<String> {

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 
 use crate::list::entry_graph::EntryGraph;
-use crate::official::gaps::compared::Compared;
+use crate::official::gaps::detail_comparison::Compared;
 use crate::official::gaps::fact::{Fact, Facts, Field, parts_of_craft};
 use crate::records::proposal::PublicPart;
 use crate::subjects::subject::Name;

@@ -1,7 +1,7 @@
 //! The edits of an entry's text that close a gap. The comparison decides them, and a draft only applies them.
 
-use crate::official::gaps::compared::Compared;
-use crate::official::gaps::normal::{letters, words};
+use crate::official::gaps::detail_comparison::Compared;
+use crate::official::gaps::normalise::{letters, words};
 use crate::records::proposal::{Proposal, PublicPart};
 use crate::subjects::subject::NameQuality;
 

@@ -475,7 +475,7 @@ proptest! {
             }
             for name in &designation.subject.names {
                 let letters = |text: &str| {
-                    let mut letters: Vec<char> = normal::words(text).concat().chars().collect();
+                    let mut letters: Vec<char> = normalise::words(text).concat().chars().collect();
                     letters.sort_unstable();
                     letters
                 };

@@ -3,10 +3,10 @@
 use serde::Serialize;
 
 use crate::official::designation::Designation;
-use crate::official::gaps::compared::Compared;
+use crate::official::gaps::detail_comparison::Compared;
 use crate::official::gaps::fact::{Fact, Stated};
 use crate::official::gaps::missing_detail::MissingDetail;
-use crate::official::gaps::normal::words;
+use crate::official::gaps::normalise::words;
 use crate::subjects::subject::{Contact, Craft, Link, Name, NameKind, Programme, SourceRecord, Subject};
 use crate::values::canonical;
 

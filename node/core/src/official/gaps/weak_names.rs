@@ -1,7 +1,7 @@
 //! Finds the names that are weak in an entry, and strong on an official list. A screening passes over weak names.
 
 use crate::official::designation::Designation;
-use crate::official::gaps::compared::Compared;
+use crate::official::gaps::detail_comparison::Compared;
 use crate::official::gaps::entry_sources::EntrySources;
 use crate::official::gaps::fact::Fact;
 use crate::official::gaps::gap::{Gap, GapId, GapKind, Remedy};

@@ -1,7 +1,7 @@
 //! How the details of two texts about a subject are compared.
 
 use crate::official::gaps::missing_detail::MissingDetail;
-use crate::official::gaps::normal::words;
+use crate::official::gaps::normalise::words;
 use crate::subjects::subject::{Address, CountryCode, Identifier, Name, NameQuality, Slug};
 use crate::values::edtf::DateRange;
 
