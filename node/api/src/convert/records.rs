@@ -158,7 +158,7 @@ fn shares(record: &OwnFacts) -> Vec<v1::Share> {
 }
 
 fn share(party: MemberId, terms: &StoredShare, record: &OwnFacts) -> v1::Share {
-    let cause = record.blind.get(&party);
+    let cause = record.without_access.get(&party);
     // INVARIANT: a party that can read its copy is never said to see nothing.
     let no_access = cause.filter(|_| !record.holders.iter().any(|it| it.party == party && it.can_read()));
     let onward = terms.onward.as_ref();

@@ -58,7 +58,7 @@ struct Message {
     /// For this member's record, the partners that see it. `None` for a received one.
     seen_by: Option<BTreeSet<MemberId>>,
     /// The partners with which it is shared, and that see nothing of it.
-    blind: BTreeMap<MemberId, NoAccess>,
+    without_access: BTreeMap<MemberId, NoAccess>,
 }
 
 impl Message {
@@ -73,16 +73,16 @@ impl Message {
             RecordView::Own(own) => {
                 // INVARIANT: a share that gives no access does not count as sent.
                 let seen_by = own.row.shares.keys().copied().filter(|party| own.is_seen_by(*party)).collect();
-                Self { id, content, at: own.row.created, seen_by: Some(seen_by), blind: own.blind }
+                Self { id, content, at: own.row.created, seen_by: Some(seen_by), without_access: own.without_access }
             }
             RecordView::Received(copy) => {
-                Self { id, content, at: copy.received, seen_by: None, blind: BTreeMap::new() }
+                Self { id, content, at: copy.received, seen_by: None, without_access: BTreeMap::new() }
             }
         })
     }
 
     fn undelivered_to(&self, to: MemberId) -> Option<UndeliveredRequest> {
-        let cause = *self.blind.get(&to).filter(|_| !self.is_visible_to(to))?;
+        let cause = *self.without_access.get(&to).filter(|_| !self.is_visible_to(to))?;
         let is_refusal = matches!(self.content, ReadBody::DelistingRefusal(_));
         Some(UndeliveredRequest { to, is_refusal, cause })
     }

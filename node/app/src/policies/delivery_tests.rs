@@ -61,7 +61,7 @@ async fn a_share_that_a_restore_has_paused_is_called_so_everywhere_until_it_is_s
     let mut germany = Partner::of(&node, "DE");
     assert_eq!(germany.fetch().await, [].into());
 
-    assert_eq!(node.facts_of_draft(&operator(), record).await.blind, [(party, NoAccess::Withheld)].into());
+    assert_eq!(node.facts_of_draft(&operator(), record).await.without_access, [(party, NoAccess::Withheld)].into());
     let explained = node.policies.explain_release(&policy_officer(), record, party).await.unwrap();
     assert_eq!(explained.missing[0], Obstacle::ShareWithheld { party });
     assert!(explained.actions.iter().all(|state| !state.decision.allow));
@@ -72,7 +72,7 @@ async fn a_share_that_a_restore_has_paused_is_called_so_everywhere_until_it_is_s
 
     share(&node, record).await;
     assert_eq!(germany.fetch().await, [(record, COPY)].into());
-    assert_eq!(node.facts_of_draft(&operator(), record).await.blind, [].into());
+    assert_eq!(node.facts_of_draft(&operator(), record).await.without_access, [].into());
     assert_eq!(tasks(&node, &operator(), TASK).await, []);
 }
 

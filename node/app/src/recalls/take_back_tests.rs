@@ -164,7 +164,7 @@ async fn a_suspended_party_is_told_only_what_people_took_back() {
     node.approve(request_policy(&node, "DE", &["discover"]).await).await;
     assert_eq!(germany.fetch().await, [(underway, RETRACTION)].into());
     let Origin::Own(facts) = node.records.reader.record(&operator(), kept).await.unwrap().origin else { panic!() };
-    assert_eq!(facts.blind, [(member("DE"), NoAccess::Suspended)].into());
+    assert_eq!(facts.without_access, [(member("DE"), NoAccess::Suspended)].into());
     assert_eq!(Vec::from_iter(facts.holders.iter().map(|it| (it.party, it.state))), [(member("DE"), Acknowledged)]);
 
     node.records.editor.withdraw_record(&operator(), withdrawn, None).await.unwrap();

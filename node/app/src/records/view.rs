@@ -21,7 +21,7 @@ pub(crate) struct OwnRecord {
     /// The ballot, if it is a proposal that is tabled.
     pub(crate) ballot: Option<BallotId>,
     /// The partners with which it is shared but that get nothing of it now.
-    pub(crate) blind: BTreeMap<MemberId, NoAccess>,
+    pub(crate) without_access: BTreeMap<MemberId, NoAccess>,
     /// The parties that have it, whether or not they would get it now.
     pub(crate) holders: Vec<Holder>,
     /// Whether an approver struck this version from a set.
@@ -145,12 +145,14 @@ impl OwnRecord {
                 && it.version == self.row.version
                 && matches!(it.state, HolderState::Acknowledged | HolderState::Sent)
         };
-        self.row.shares.contains_key(&party) && (!self.blind.contains_key(&party) || self.holders.iter().any(keeps_it))
+        self.row.shares.contains_key(&party)
+            && (!self.without_access.contains_key(&party) || self.holders.iter().any(keeps_it))
     }
 
     /// Whether a party gets it, or can still read a copy.
     fn is_with_a_party(&self) -> bool {
-        self.row.shares.keys().any(|party| !self.blind.contains_key(party)) || self.holders.iter().any(Holder::can_read)
+        self.row.shares.keys().any(|party| !self.without_access.contains_key(party))
+            || self.holders.iter().any(Holder::can_read)
     }
 
     pub(crate) fn standing(&self) -> RecordStanding {

@@ -37,7 +37,7 @@ impl RecordReader {
         let mut sets = VisibleBatches::new();
         for row in rows {
             let of = row.id;
-            let blind = causes.remove(&of).unwrap_or_default();
+            let without_access = causes.remove(&of).unwrap_or_default();
             let (is_struck, struck_from) = match struck.remove(&of) {
                 Some(set) => (true, self.notes.may_see_batch(person, &set, &mut sets).await?.then_some(set)),
                 None => (false, None),
@@ -46,7 +46,16 @@ impl RecordReader {
             let was_left_out = ballot.is_none() && left_out.contains(&of);
             let holders = holders.remove(&of).unwrap_or_default();
             let was_withdrawn = self.store.records().was_withdrawn(of);
-            own.push(OwnRecord { ballot, blind, holders, is_struck, struck_from, was_left_out, was_withdrawn, row });
+            own.push(OwnRecord {
+                ballot,
+                without_access,
+                holders,
+                is_struck,
+                struck_from,
+                was_left_out,
+                was_withdrawn,
+                row,
+            });
         }
         Ok(own)
     }

@@ -60,7 +60,7 @@ pub struct OwnFacts {
     /// The terms of the shares that only their parties' reports show, after a restore. Empty in lists of records.
     pub lost_shares: BTreeMap<MemberId, ShareTerms>,
     /// The partners with which it is shared but that get nothing of it now.
-    pub blind: BTreeMap<MemberId, NoAccess>,
+    pub without_access: BTreeMap<MemberId, NoAccess>,
     /// The parties that have it, whether or not they would get it now.
     pub holders: Vec<Holder>,
     /// Whether a loss of this node's store may hide further holders. False in a list.
@@ -287,7 +287,7 @@ fn own_facts(own: &OwnRecord) -> OwnFacts {
         updated: own.row.updated,
         shares: own.row.shares.clone(),
         lost_shares: BTreeMap::new(),
-        blind: own.blind.clone(),
+        without_access: own.without_access.clone(),
         holders: own.holders.clone(),
         may_have_more_holders: false,
         ballot: own.ballot,
