@@ -98,11 +98,22 @@ fn is_for_tests(module: &str) -> bool {
     module.split([':', '_']).any(|part| ["test", "tests", "testing"].contains(&part))
 }
 
+/// An exported macro has a path at the crate's root, wherever it is defined.
+fn file_of_macro(texts: &BTreeMap<String, String>, name: &str) -> Option<String> {
+    // The names of types, which most of these paths are, begin with a capital.
+    if !name.starts_with(char::is_lowercase) {
+        return None;
+    }
+    let definition = format!("#[macro_export]\nmacro_rules! {name} ");
+    texts.iter().find(|(_, text)| text.contains(&definition)).map(|(file, _)| file.clone())
+}
+
 /// For each file that is in a circle, the imports of the shortest one.
 fn circles(texts: &BTreeMap<String, String>) -> BTreeSet<String> {
     let file_of = |path: &[String]| {
         let mut modules = (1..=path.len()).rev().map(|length| path[..length].join("::"));
-        modules.find(|module| texts.contains_key(module)).unwrap_or("lib".to_owned())
+        let module = modules.find(|module| texts.contains_key(module));
+        module.or_else(|| file_of_macro(texts, path.first()?)).unwrap_or("lib".to_owned())
     };
     let mut imports: BTreeMap<&str, BTreeMap<String, String>> = BTreeMap::new();
     let code: Vec<_> = texts.iter().map(|(file, text)| (file, without_tests(&tokens(text)))).collect();
