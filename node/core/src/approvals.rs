@@ -6,4 +6,5 @@ pub mod action_name;
 pub mod approval;
 pub(crate) mod approval_kind;
 pub mod outcome;
+pub mod transfer;
 pub mod usual_marking;

@@ -1,7 +1,8 @@
 //! Lists and shows the approvals that a person may see.
 
-use comity_core::approvals::action::{Action, CommandAction, PolicyAction, RecallAction, RecordAction, Transfer};
+use comity_core::approvals::action::{Action, CommandAction, PolicyAction, RecallAction, RecordAction};
 use comity_core::approvals::approval::CautionCode;
+use comity_core::approvals::transfer::Transfer;
 use comity_core::list::Consequence;
 use comity_core::{FieldProblem, RecordId, RecordKind, SpiffeId, Timestamp, Violations};
 use comity_store::approvals::{Approval, ApprovalState};

@@ -1,7 +1,8 @@
 //! What the partners get by a share, a grant, an answer, a handover or a correction that waits for approval.
 
-use comity_core::approvals::action::{Action, Transfer, TransferRole};
+use comity_core::approvals::action::Action;
 use comity_core::approvals::approval::CautionCode;
+use comity_core::approvals::transfer::{Transfer, TransferRole};
 use comity_core::records::document::Document;
 use comity_core::sharing::release::Share;
 use comity_core::sharing::release_preview::ReleasePreview;

@@ -3,7 +3,8 @@
 use std::collections::BTreeSet;
 
 use comity_core::MemberId;
-use comity_core::approvals::action::{Action, CommandAction, Transfer};
+use comity_core::approvals::action::{Action, CommandAction};
+use comity_core::approvals::transfer::Transfer;
 use comity_core::list::{Choice, Motion};
 use comity_core::records::proposal::PublicPart;
 use comity_core::subjects::subject::Link;

@@ -17,7 +17,6 @@ mod recalls;
 mod records;
 #[cfg(test)]
 mod tests;
-mod transfer;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -33,7 +32,6 @@ pub use self::pins::PinsAction;
 pub use self::policies::{PolicyAction, SharedPolicy};
 pub use self::recalls::{BulkErasure, Erasure, RecallAction, TakeBack};
 pub use self::records::{Correction, PlannedReply, RecordAction, SharedVersion};
-pub use self::transfer::{Transfer, TransferDirection, TransferRole};
 use crate::{Marking, RecordId, RecordKind, VersionId};
 
 /// An action that needs two people. Ids and salts are generated when it is requested, so that repeating it after a

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::approvals::action::Transfer;
 use comity_core::approvals::approval::CautionCode;
+use comity_core::approvals::transfer::Transfer;
 use comity_core::{MemberId, RecordId};
 use comity_store::records::{LostVersion, StoredRecord};
 

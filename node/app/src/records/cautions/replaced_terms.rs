@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::approvals::action::Transfer;
 use comity_core::approvals::approval::CautionCode;
+use comity_core::approvals::transfer::Transfer;
 use comity_core::messages::reason::Reason;
 use comity_core::records::document::{Document, Purpose};
 use comity_core::sharing::holder::AfterRestore;

@@ -2,8 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use comity_core::approvals::action::{PolicyAction, Transfer};
+use comity_core::approvals::action::PolicyAction;
 use comity_core::approvals::approval::CautionCode;
+use comity_core::approvals::transfer::Transfer;
 use comity_core::records::conditions::{ConditionChange, Conditions};
 use comity_core::{Cause, Marking, MemberId, RecordId, RecordKind, SpiffeId, Timestamp, Violations};
 use comity_policy::Cap;

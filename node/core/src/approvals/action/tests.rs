@@ -3,6 +3,7 @@
 use super::*;
 use crate::approvals::action_name::ActionName;
 use crate::approvals::approval_kind::ApprovalKind;
+use crate::approvals::transfer::Transfer;
 use crate::{Marking, Tier};
 
 /// An action of this name: its kind of approval, its resource, and its stored JSON.
