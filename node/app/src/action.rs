@@ -41,7 +41,7 @@ pub trait RevocationTest: Send + Sync {
     fn has_revoked_since(&self, time: Timestamp) -> bool;
 }
 
-/// A requested action. [`crate::Approvals::ask_by`] stores it until a second person decides.
+/// A requested action. [`crate::Approvals::request_by`] stores it until a second person decides.
 #[derive(Debug, Clone)]
 pub struct ApprovalRequest {
     pub author: SpiffeId,

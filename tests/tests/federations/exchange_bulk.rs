@@ -57,7 +57,7 @@ impl Setup {
         let node = &self.opened.node;
         let asked =
             node.policies.request_policy(&person("policy/legal-1"), self.partner, text.to_owned(), None).await.unwrap();
-        let asked = node.approvals.ask_by(&asked.author.clone().into(), asked).await.unwrap();
+        let asked = node.approvals.request_by(&asked.author.clone().into(), asked).await.unwrap();
         node.approvals
             .decide_as_seen(
                 (&person("approver/desk-2"), comity_core::values::canonical::Hex32([0; 32])),

@@ -106,7 +106,7 @@ async fn answer_with_ids(node: &Node, author: &Author, said: DelistingOutcome) -
     match said {
         DelistingOutcome::Done(id) => Ok(v1::DelistingAnswer { id: id.to_string(), ..Default::default() }),
         DelistingOutcome::Waits { asked, to } => {
-            let approval = node.approvals.ask_by(author, *asked).await.map_err(status::of)?.approval;
+            let approval = node.approvals.request_by(author, *asked).await.map_err(status::of)?.approval;
             let waits = v1::Approval { id: approval.id, ..Default::default() };
             Ok(v1::DelistingAnswer { id: approval.resource, approval: Some(waits), to: to.to_string() })
         }

@@ -228,7 +228,7 @@ impl v1::policy_service_server::PolicyService for Policies {
         let request = request.into_inner();
         let name = group(&request.name, &scope)?;
         let parties: Vec<MemberId> = parse_all("parties", &request.parties)?;
-        let asked = call.request_once(self.node.policies.ask_to_extend(&caller.peer.id, name, &parties)).await;
+        let asked = call.request_once(self.node.policies.request_extension(&caller.peer.id, name, &parties)).await;
         Ok(approval_response(asked.map_err(status::of)?, &scope))
     }
 

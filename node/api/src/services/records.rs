@@ -83,7 +83,7 @@ async fn store_request(
     asked: Option<ApprovalRequest>,
 ) -> Result<v1::GetApprovalRequest, Status> {
     let id = match asked {
-        Some(asked) => node.approvals.ask_by(author, asked).await.map_err(status::of)?.approval.id,
+        Some(asked) => node.approvals.request_by(author, asked).await.map_err(status::of)?.approval.id,
         None => String::new(),
     };
     Ok(v1::GetApprovalRequest { id, page: 0 })
@@ -402,7 +402,7 @@ impl v1::record_service_server::RecordService for Records {
             let id = match done {
                 Withdrawal::Done => String::new(),
                 Withdrawal::Waits(asked) => {
-                    node.approvals.ask_by(&author, *asked).await.map_err(status::of)?.approval.id
+                    node.approvals.request_by(&author, *asked).await.map_err(status::of)?.approval.id
                 }
             };
             Ok(v1::GetApprovalRequest { id, page: 0 })

@@ -24,7 +24,7 @@ impl Approvals {
     where
         F: Future<Output = Result<ApprovalRequest, AppError>> + Send,
     {
-        let create = |request| async move { self.ask_as(author, ask.await?, request).await };
+        let create = |request| async move { self.request_as(author, ask.await?, request).await };
         match create_once::<_, ApprovalId, _>(&self.store, author, RequestKind::Approval, request, create).await? {
             CreatedResource::Now(view) => Ok(view),
             CreatedResource::Before(id) => self.approval(author, id.as_str()).await,

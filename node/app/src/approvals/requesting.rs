@@ -27,11 +27,11 @@ impl Approvals {
     /// # Errors
     /// The command is malformed, a request with the same key waits, or too many approvals are pending.
     #[boxed]
-    pub async fn ask_by(&self, author: &Author, asked: ApprovalRequest) -> Result<ApprovalView, AppError> {
-        self.ask_as(author, asked, None).await
+    pub async fn request_by(&self, author: &Author, asked: ApprovalRequest) -> Result<ApprovalView, AppError> {
+        self.request_as(author, asked, None).await
     }
 
-    /// Like [`Self::ask_by`], without a certificate and without its checks, as releases up to 0.8.0 stored a request.
+    /// Like [`Self::request_by`], without a certificate and without its checks, as releases up to 0.8.0 stored a request.
     #[cfg(test)]
     #[boxed]
     pub(crate) async fn ask(&self, asked: ApprovalRequest) -> Result<ApprovalView, AppError> {
@@ -40,7 +40,7 @@ impl Approvals {
     }
 
     #[boxed]
-    pub(super) async fn ask_as(
+    pub(super) async fn request_as(
         &self,
         author: &Author,
         asked: ApprovalRequest,

@@ -77,7 +77,7 @@ impl OfficialLists {
             [item @ CommandAction::AttachMeasure { entry, measure, .. }] => {
                 Some(self.request_for_one(author, item, entry, measure).await?)
             }
-            _ => Some(self.approvals.ask_by(author, self.ballot_batches.request_batch(author, items)?).await?),
+            _ => Some(self.approvals.request_by(author, self.ballot_batches.request_batch(author, items)?).await?),
         };
         Ok(())
     }
@@ -91,7 +91,7 @@ impl OfficialLists {
     ) -> Result<ApprovalView, AppError> {
         let asked = self.ballot_requests.request_measure_attachment(author, entry.clone(), measure.clone()).await?;
         // A note is kept under the id of this command.
-        self.approvals.ask_by(author, ApprovalRequest { action: Action::Command(item.clone()), ..asked }).await
+        self.approvals.request_by(author, ApprovalRequest { action: Action::Command(item.clone()), ..asked }).await
     }
 }
 

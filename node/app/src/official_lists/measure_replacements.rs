@@ -220,6 +220,6 @@ impl OfficialLists {
         if items.is_empty() {
             return Ok(None);
         }
-        self.approvals.ask_by(author, self.ballot_batches.request_batch(author, items)?).await.map(Some)
+        self.approvals.request_by(author, self.ballot_batches.request_batch(author, items)?).await.map(Some)
     }
 }

@@ -39,7 +39,7 @@ impl Policies {
     /// # Errors
     /// The group does not exist, a party is not undecided, or the text is invalid for one of them.
     #[boxed]
-    pub async fn ask_to_extend(
+    pub async fn request_extension(
         &self,
         author: &SpiffeId,
         name: GroupName,

@@ -135,9 +135,9 @@ async fn a_party_that_joins_a_group_gets_nothing_until_two_people_decide() {
     set_eu(&node, "CA,DE,FR").await;
     node.approve(asked).await;
     assert_eq!((versions(&node).await.as_str(), is_asked_about_ca(&node).await), ("DE 1", true));
-    assert!(node.policies.ask_to_extend(&policy_officer(), eu(), &[member("DE")]).await.is_err());
+    assert!(node.policies.request_extension(&policy_officer(), eu(), &[member("DE")]).await.is_err());
     apply_alone(&node, "DE", &["discover"]).await;
-    let extension = node.policies.ask_to_extend(&policy_officer(), eu(), &[]).await.unwrap();
+    let extension = node.policies.request_extension(&policy_officer(), eu(), &[]).await.unwrap();
     assert!(is_asked_about_ca(&node).await);
     node.approve(extension).await;
     assert_eq!((versions(&node).await.as_str(), is_asked_about_ca(&node).await), ("CA 1, DE 2", false));

@@ -58,7 +58,7 @@ pub(super) async fn apply(records: usize) -> Result<Vec<Row>, Problem> {
     let mut rows = Vec::new();
     for (name, text) in APPLIED {
         let asked = field.node.policies.request_policy(&officer, field.partner, text.to_owned(), None).await?;
-        let asked = field.node.approvals.ask_by(&asked.author.clone().into(), asked).await?;
+        let asked = field.node.approvals.request_by(&asked.author.clone().into(), asked).await?;
         let begin = Instant::now();
         let caller = (&approver, comity_core::values::canonical::Hex32([0; 32]));
         field.node.approvals.decide_as_seen(caller, &asked.approval.id, ApproverDecision::Yes(None), None).await?;

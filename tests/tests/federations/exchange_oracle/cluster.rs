@@ -160,7 +160,7 @@ impl TestNode {
 
     /// Submits an action for approval, and approves it as another person.
     pub async fn approve(&self, asked: &ApprovalRequest) {
-        let waiting = self.node().approvals.ask_by(&asked.author.clone().into(), asked.clone()).await.unwrap();
+        let waiting = self.node().approvals.request_by(&asked.author.clone().into(), asked.clone()).await.unwrap();
         self.node()
             .approvals
             .decide_as_seen(

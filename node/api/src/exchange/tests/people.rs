@@ -134,7 +134,7 @@ impl Desk {
                 node.policies.request_policy(&officer(), member(PARTIES[party]), self.cedar(policy), None).await?
             }
         };
-        node.approvals.ask_by(&asked.author.clone().into(), asked).await.map(Some)
+        node.approvals.request_by(&asked.author.clone().into(), asked).await.map(Some)
     }
 
     pub(super) async fn edit(&self, node: &Node, record: usize, number: usize) -> Result<(), AppError> {
@@ -205,7 +205,7 @@ pub(super) fn refusal<T>(result: Result<T, AppError>) -> Result<T, String> {
 pub(super) async fn erase(node: &Node, record: RecordId) -> bool {
     let asked = node.recalls.request_erasure(&operator(), record, "A mistake.".into(), [].into()).await;
     let Ok(asked) = refusal(asked) else { return false };
-    let Ok(view) = refusal(node.approvals.ask_by(&operator().into(), asked).await) else { return false };
+    let Ok(view) = refusal(node.approvals.request_by(&operator().into(), asked).await) else { return false };
     approve(node, &view.approval.id, false).await.outcome.is_ok()
 }
 
@@ -231,7 +231,7 @@ async fn adopt(node: &Node, asked: Result<ApprovalRequest, AppError>) {
 
 async fn decide(node: &Node, asked: Result<ApprovalRequest, AppError>) -> Option<Outcome> {
     let asked = asked.unwrap();
-    let id = node.approvals.ask_by(&asked.author.clone().into(), asked).await.unwrap().approval.id;
+    let id = node.approvals.request_by(&asked.author.clone().into(), asked).await.unwrap().approval.id;
     approve(node, &id, false).await.outcome.unwrap()
 }
 

@@ -29,7 +29,7 @@ async fn request_share(node: &TestNode, chain: &str) -> ApprovalView {
     let record = node.draft().await.id;
     let asked =
         node.records.sharing.request_share(&operator(), vec![(record, None)], vec![member("DE")], None).await.unwrap();
-    node.approvals.ask_by(&Author { id: operator(), chain: chain.to_owned() }, asked).await.unwrap()
+    node.approvals.request_by(&Author { id: operator(), chain: chain.to_owned() }, asked).await.unwrap()
 }
 
 /// The page, the list and the decision must name the same cause.
@@ -74,7 +74,7 @@ async fn a_request_that_may_have_taken_effect_outlasts_its_certificate() {
     let node = table::node().await;
     let asked = node.ballots.requests.request_tabling(&operator(), node.draft().await.id, None, None).await.unwrap();
     let author = Author { id: operator(), chain: "stolen".to_owned() };
-    let id = node.approvals.ask_by(&author, asked).await.unwrap().approval.id;
+    let id = node.approvals.request_by(&author, asked).await.unwrap().approval.id;
     node.ballots.submitter.quorum.lose();
     node.approve_with(&id, BatchDecision::default()).await.unwrap_err();
     node.approvals.judge_authors_by(Box::new(RevokedAt(comity_system::now())));
@@ -102,7 +102,7 @@ async fn a_policy_lapses_with_a_newer_one_although_its_author_has_named_no_versi
     *replaces = None;
     let mut waiting = Vec::new();
     for asked in [wide, of_last_release] {
-        waiting.push(node.approvals.ask_by(&policy_officer().into(), asked).await.unwrap().approval.id);
+        waiting.push(node.approvals.request_by(&policy_officer().into(), asked).await.unwrap().approval.id);
     }
     node.approve(ask_policy_without_version(&node, &["discover"]).await).await;
     for id in waiting {
@@ -115,7 +115,7 @@ async fn a_table_of_people_lapses_with_a_newer_one_although_its_author_has_named
     let node = table::node().await;
     let table = br#"{"default": {"tier": "secret"}, "people": {"new": {"tier": "official"}}}"#;
     let asked = node.policies.request_table_of_people(&policy_officer(), table, None).await.unwrap();
-    let id = node.approvals.ask_by(&policy_officer().into(), asked).await.unwrap().approval.id;
+    let id = node.approvals.request_by(&policy_officer().into(), asked).await.unwrap().approval.id;
     Event::LowerClearance.happen_to_all(&node).await;
     assert_lapsed(&node, &id, Reason::VersionChanged).await;
 }

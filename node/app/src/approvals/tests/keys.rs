@@ -68,7 +68,7 @@ async fn request(node: &TestNode, row: Row, scene: &Scene) -> Result<(Vec<Reques
     if row == Row::Set {
         keys.extend(asked.action.commands().iter().filter_map(RequestKey::of_command));
     }
-    Ok((keys, node.approvals.ask_by(&author.into(), asked).await?.approval.id))
+    Ok((keys, node.approvals.request_by(&author.into(), asked).await?.approval.id))
 }
 
 async fn has_lapsed(node: &TestNode, id: &str) -> bool {

@@ -49,9 +49,9 @@ impl Case {
 async fn a_second_refusal_is_refused_and_the_first_names_its_entry_and_is_found_by_its_request() {
     let case = Case::new().await;
     let approvals = &case.node.approvals;
-    let first = approvals.ask_by(&operator().into(), case.refusal("It stais.").await).await.unwrap();
+    let first = approvals.request_by(&operator().into(), case.refusal("It stais.").await).await.unwrap();
     assert_eq!(first.act.entry.as_ref(), Some(&case.entry));
-    let second = approvals.ask_by(&operator().into(), case.refusal("It stays.").await).await;
+    let second = approvals.request_by(&operator().into(), case.refusal("It stays.").await).await;
     assert_eq!(second.unwrap_err().reason(), Reason::RequestWaits);
     assert!(approvals.refuses(&operator(), &first.action, &case.request.to_string()).await.unwrap());
 }

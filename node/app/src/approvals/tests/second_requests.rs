@@ -17,7 +17,7 @@ use crate::test_node::{TestNode, approver, operator, person, policy_officer, pro
 
 async fn request(node: &TestNode, asked: Result<ApprovalRequest, AppError>) -> Result<String, AppError> {
     let asked = asked?;
-    Ok(node.approvals.ask_by(&asked.author.clone().into(), asked).await?.approval.id)
+    Ok(node.approvals.request_by(&asked.author.clone().into(), asked).await?.approval.id)
 }
 
 async fn request_vote(node: &TestNode, ballot: BallotId, choice: Choice) -> Result<String, AppError> {

@@ -9,7 +9,7 @@ use crate::test_node::{TestNode, operator};
 
 /// The warnings of the stored request, or the text of its refusal.
 async fn request(node: &TestNode, asked: Result<ApprovalRequest, AppError>) -> Result<Vec<CautionCode>, String> {
-    let stored = node.approvals.ask_by(&operator().into(), asked.unwrap()).await;
+    let stored = node.approvals.request_by(&operator().into(), asked.unwrap()).await;
     stored.map(|view| view.warnings.cautions).map_err(|error| error.to_string())
 }
 
