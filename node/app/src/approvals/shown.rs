@@ -55,8 +55,7 @@ impl<'a> ShownAction<'a> {
     pub(super) fn entry_text_digest(self, list: &ListState) -> Option<Hex32> {
         let entry = self.entry(list)?;
         let Some(closed) = self.closed else { return Some(entry.public_part) };
-        let kept =
-            if let Action::Set(set) = self.whole { set.entry_text(&entry.id) } else { self.approval.entry_text };
+        let kept = if let Action::Set(set) = self.whole { set.entry_text(&entry.id) } else { self.approval.entry_text };
         kept.or_else(|| self.text_by_list_time(list, entry, closed))
     }
 

@@ -6,6 +6,7 @@ pub(crate) mod draft_writes;
 mod links;
 pub(crate) mod saving;
 pub(crate) mod unfinished;
+mod versions;
 pub(crate) mod withdrawing;
 
 use comity_consensus::Consensus;

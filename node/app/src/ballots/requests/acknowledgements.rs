@@ -10,7 +10,7 @@ use comity_core::signatures::dsse::EnvelopeSignature;
 use crate::ballots::left_out::{distinct, ensure_class, left_out};
 use crate::ballots::reading::named::NamedBallot;
 use crate::ballots::reading::views::text_missing;
-use crate::ballots::requests::UnsignedCommand;
+use crate::ballots::requests::BallotRequests;
 use crate::ballots::submission::commands::UnsignedCommand;
 use crate::boxed::boxed;
 use crate::error::AppError;

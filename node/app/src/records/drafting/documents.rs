@@ -3,26 +3,11 @@
 use comity_core::records::document::{Document, check_answer};
 use comity_core::records::proposal::SubjectEvent;
 use comity_core::{FieldProblem, Marking, RecordKind, SpiffeId, Violations};
-use comity_store::records::NewRecord;
 
-use crate::error::{AppError, InternalError};
-use crate::fresh;
+use crate::error::AppError;
 use crate::records::drafting::RecordEditor;
 
 impl RecordEditor {
-    /// A new record of this member.
-    pub(crate) fn new_record(&self, author: &SpiffeId, document: Document) -> Result<NewRecord, InternalError> {
-        Ok(NewRecord {
-            id: fresh::record(self.members.member(), document.kind())?,
-            version: fresh::version()?,
-            document,
-            author: author.clone(),
-            at: comity_system::now(),
-            salts: [fresh::salt()?, fresh::salt()?],
-            request_id: None,
-        })
-    }
-
     pub(super) async fn read_document(
         &self,
         author: &SpiffeId,

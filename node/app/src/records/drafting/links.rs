@@ -3,9 +3,8 @@
 use std::collections::BTreeSet;
 
 use comity_core::SpiffeId;
-use comity_core::list::{BallotId, BallotState};
 use comity_core::records::document::Document;
-use comity_store::records::{NewRecord, RecordState, Revision, StoredRecord};
+use comity_store::records::{NewRecord, Revision, StoredRecord};
 
 use crate::error::AppError;
 use crate::records::drafting::RecordEditor;
@@ -56,14 +55,5 @@ impl RecordEditor {
         let revision = Revision { version, document, author, at, salts };
         let kept = row.shares.keys().copied().collect();
         Ok(self.store.records().revise_for(row.id, row.version, revision, kept, self.unsuccessful_ballot(&row)).await?)
-    }
-
-    /// The latest ballot of a tabled proposal, if it was rejected or withdrawn. A node that is behind does not know that yet.
-    pub(crate) fn unsuccessful_ballot(&self, row: &StoredRecord) -> Option<BallotId> {
-        let ballot = row.ballot.filter(|_| row.state == RecordState::Tabled)?;
-        self.consensus.read(|list| {
-            let has_failed = matches!(list.ballot(&ballot)?.state, BallotState::Rejected(_) | BallotState::Withdrawn);
-            (has_failed && list.ballot_of(row.id).is_none()).then_some(ballot)
-        })
     }
 }
