@@ -11,6 +11,7 @@ pub(crate) mod filtered_drafts;
 pub(crate) mod holders;
 pub(crate) mod incident;
 pub(crate) mod inquiry;
+mod left_behind;
 pub(crate) mod links;
 pub(crate) mod marking;
 pub(crate) mod opinion;
@@ -47,7 +48,7 @@ use crate::sharing::party_groups;
 /// The records to share, and with whom.
 #[derive(Debug, Clone, Args)]
 pub(crate) struct ShareOptions {
-    /// The records; all of them are shared, or none
+    /// The records, of any kinds; all of them are shared, or none
     #[arg(required = true, value_name = "ID")]
     ids: Vec<RecordId>,
     /// The partners, by code, or groups such as @all
@@ -262,14 +263,14 @@ async fn list(
 
 async fn share(session: &mut Session<'_>, kind: RecordKind, options: ShareOptions) -> Result<(), Failure> {
     let node = session.node().await?;
-    let mut records = Vec::with_capacity(options.ids.len());
+    let mut named = Vec::with_capacity(options.ids.len());
     for id in &options.ids {
-        ensure_kind(kind, *id)?;
-        // Share the current version, which the approver will see.
-        let record = get_as(&node, kind, *id).await?;
+        let record = get(&node, *id).await?;
         record.own_document().iter().for_each(|document| warn_if_overdue(session, document));
-        records.push((*id, Some(record.etag)));
+        named.push(record);
     }
+    // Share the current versions, which the approver will see.
+    let records = named.iter().map(|record| (record.id, Some(record.etag))).collect();
     let parties = party_groups::expand(session, &options.with).await?;
     let request = ShareRequest { records, parties, until: options.until.map(Until::instant) };
     let asked = match options.ids.as_slice() {
@@ -279,10 +280,13 @@ async fn share(session: &mut Session<'_>, kind: RecordKind, options: ShareOption
     session.output.working("checking what each partner would see");
     let reached = request.preview(&node).await.map_err(|error| asked.refused(error))?;
     warn_of_hidden_records(session, &reached);
+    let left_behind = left_behind::notes(&node, &named, &request).await.map_err(|error| asked.refused(error))?;
     let approval = request.send(&node).await.map_err(|e| asked.refused(e))?;
     options.until.iter().for_each(|until| session.output.note(&until.in_local_and_utc()));
     // Sharing makes no command for the list, so there is nothing to sign.
-    approve::report_pending(session, &node, approval, |_| false).await
+    approve::report_pending(session, &node, approval, |_| false).await?;
+    left_behind.iter().for_each(|note| session.output.note(note));
+    Ok(())
 }
 
 /// Warns if a party would see nothing of a record that waits for approval.

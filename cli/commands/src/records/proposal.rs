@@ -82,7 +82,8 @@ pub(crate) enum ProposalCommand {
     List(ListOptions),
     /// Share proposals with partners; another person must approve
     ///
-    /// The marking of each proposal and the policy for each partner decide how much that partner sees.
+    /// The marking of each proposal and the policy for each partner decide how much that partner sees. Name its
+    /// evidence and incidents, too, to share the case under one approval: the command lists those that stay behind.
     #[command(
         after_long_help = "Examples:\n  comity proposal share FR-P-8K3M9QXT2V4N6R7W --with DE,CA\n  comity proposal share FR-P-8K3M9QXT2V4N6R7W --with DE --until 90d"
     )]
