@@ -138,10 +138,12 @@ pub(crate) enum ListCommand {
     },
     /// Table a motion to delist an entry, or up to 1000 on one ground; another person must approve
     ///
-    /// If this member proposed the entry, or every measure on it has ended, the motion is adopted after a waiting
-    /// period unless all other voting members vote to keep the entry. Otherwise the members vote. The grounds
-    /// court_annulment and mistaken_identity erase the entry's text everywhere. They do not erase the statement, so
-    /// leave the subject's name out of it. Each of those annulments is tabled by itself.
+    /// The members vote on it. Only in two cases is it adopted after a waiting period, unless all other voting members
+    /// vote to keep the entry: if this member proposed the entry, or if another member had a measure on it and all
+    /// measures have ended. The request prints the rule and the deadline that will apply.
+    ///
+    /// The grounds court_annulment and mistaken_identity erase the entry's text everywhere. They do not erase the
+    /// statement, so leave the subject's name out of it. Each of those annulments is tabled by itself.
     #[command(
         after_long_help = "Examples:\n  comity list delist CW-2026-0001 --ground death --statement 'Died on 3 May \
             2026, according to the registry of Homs.'\n  \

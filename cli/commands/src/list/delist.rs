@@ -57,7 +57,12 @@ pub(super) async fn run(session: &mut Session<'_>, options: DelistOptions) -> Re
     };
     let requested = RequestedBatch::delist(&node, &entries, ground, &statement).await;
     let requested = requested.map_err(|error| set_refused("delistings", error))?;
-    approve::deferred_set_with_texts(session, &node, requested, |it| it.delists(&entries, ground, &statement)).await
+    let id = requested.approval.as_ref().map(|approval| approval.id.clone());
+    approve::deferred_set_with_texts(session, &node, requested, |it| it.delists(&entries, ground, &statement)).await?;
+    if let Some(id) = id {
+        motions::note_rule(session, &node, &id).await;
+    }
+    Ok(())
 }
 
 async fn without_measure(node: &Node) -> Result<Vec<EntryId>, Failure> {
