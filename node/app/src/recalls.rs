@@ -256,7 +256,7 @@ impl Recalls {
     }
 
     /// A recall that was stored before 0.5.0 has the marking of its request, which may be below the record's.
-    async fn may_see_made(&self, person: &SpiffeId, made: &StoredRecall) -> Result<bool, AppError> {
+    pub(crate) async fn may_see_made(&self, person: &SpiffeId, made: &StoredRecall) -> Result<bool, AppError> {
         Ok(self.record_visibility.may_know(person, made.recall).await?
             && self.record_visibility.may_know_existing(person, made.record).await?)
     }

@@ -16,6 +16,7 @@ pub(crate) mod item;
 mod of_case;
 mod paused;
 mod policies;
+mod recall_answers;
 mod records;
 mod reviews;
 mod services;
@@ -272,7 +273,8 @@ impl Tasks {
                     let courts = self.courts_to_tell(of).await?;
                     let paused = self.paused_shares(of).await?;
                     let lost = self.lost_shares(of).await?;
-                    [requests, courts, held, paused, lost, self.shares_after_lost_take_backs(of).await?].concat()
+                    let taken_back = self.shares_after_lost_take_backs(of).await?;
+                    [requests, courts, held, paused, lost, taken_back, self.recalls_to_follow_up(of).await?].concat()
                 }
                 TaskSource::Questions => self.questions(of).await?,
                 TaskSource::Drafts => self.drafts(of).await?,

@@ -113,6 +113,22 @@ impl Recalls {
         Ok(found)
     }
 
+    /// The recalls with which a party has last answered that it cannot comply, at this time or later.
+    #[boxed]
+    pub async fn not_complied_with(&self, since: Timestamp) -> Result<Vec<StoredRecall>, StoreError> {
+        let mut connection = self.database.read().await?;
+        let rows = query("SELECT DISTINCT recall FROM recall_party WHERE answer = $1 AND answered_at >= $2")
+            .bind(Answer::CannotComply.as_str())
+            .bind(since.as_micros())
+            .fetch_all(&mut connection)
+            .await?;
+        let mut found = Vec::with_capacity(rows.len());
+        for row in &rows {
+            found.extend(load(&mut connection, &self.sealer, columns::parse_column(row, "recall")?).await?);
+        }
+        Ok(found)
+    }
+
     /// The recalls to send to a party, beginning after a position that the party gives. Notes that the party asked. After them come
     /// earlier recalls that the party did not answer: if this store was restored from a copy, the party's position can be that of a
     /// recall that was lost, and its answers can be lost, too.

@@ -25058,7 +25058,8 @@ pub struct TasksIncomplete {
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct TickTasksRequest {
     /// printouts_destroyed, which counts for the caller alone; applicant_told, measure_kept, authority_told,
-    /// court_told, records_kept, left_paused, share_kept, not_erased or late_request_kept, which count for everybody.
+    /// court_told, records_kept, left_paused, share_kept, not_erased, late_request_kept or recall_followed_up, which
+    /// count for everybody.
     #[prost(string, tag = "1")]
     pub tick: ::prost::alloc::string::String,
     /// The `Task.about` of each task: recalls, records, entries or parties. 1 to 1000.

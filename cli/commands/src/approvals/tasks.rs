@@ -168,6 +168,7 @@ fn next_command(task: &Task) -> String {
             crate::records::show_command(*record)
         }
         TaskKind::FinishErasure { record, .. } => format!("comity personal-data erase {record} --dry-run"),
+        TaskKind::FollowUpRecall { record, .. } => format!("comity recall status {record}"),
         TaskKind::TakeBackAgain { record, parties } => {
             let party = parties.first().map_or("PARTY", MemberId::as_str);
             format!("comity recall take-back {record} --from {party}")

@@ -94,6 +94,7 @@ impl v1::task_service_server::TaskService for Tasks {
             | Tick::CourtTold
             | Tick::LeftPaused
             | Tick::ShareKept
+            | Tick::RecallFollowedUp
             | Tick::NotErased => convert::parse("ids", text).map(|id: RecordId| id.to_string()),
         };
         let ids: BTreeSet<String> = ids.iter().map(id).collect::<Result<_, _>>()?;

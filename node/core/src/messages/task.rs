@@ -105,6 +105,9 @@ crate::values::code::codes! {
             if *is_stopped { "it was approved, and not carried out" } else { "a partner has not answered its recall" }
         )]
         FinishErasure = "FINISH_ERASURE" { record: RecordId, is_stopped: bool },
+        /// `parties` may still have the record, or have passed it on.
+        #[error("decide what follows: a partner cannot comply with a recall")]
+        FollowUpRecall = "FOLLOW_UP_RECALL" { record: RecordId, parties: Vec<MemberId> },
         #[error("destroy your printouts and copies of a record that {} has recalled", record.originator())]
         DestroyPrintouts = "DESTROY_PRINTOUTS" { recall: RecordId, record: RecordId },
         #[error("vote on a ballot of {proposer}")]
@@ -205,6 +208,7 @@ impl TaskKind {
             Self::DecideHeldRecords { .. } => Some(Tick::RecordsKept),
             Self::DecidePausedShare { .. } => Some(Tick::LeftPaused),
             Self::TakeBackAgain { .. } => Some(Tick::ShareKept),
+            Self::FollowUpRecall { .. } => Some(Tick::RecallFollowedUp),
             Self::FinishErasure { is_stopped: true, .. } => Some(Tick::NotErased),
             // A state may keep its measure after a delisting, but not on somebody who should never have been listed.
             Self::EndMeasure { is_annulled: false, .. } => Some(Tick::MeasureKept),
@@ -315,6 +319,8 @@ crate::words! {
         NotErased = "not_erased",
         /// What a refused or withdrawn request has done is to stay, or has been dealt with.
         LateRequestKept = "late_request_kept",
+        /// The ministry has dealt with a partner's answer that it cannot comply with a recall.
+        RecallFollowedUp = "recall_followed_up",
     }
 }
 
@@ -332,7 +338,9 @@ impl Tick {
             Self::ApplicantTold => TaskSource::Delistings,
             Self::MeasureKept => TaskSource::Entries,
             Self::AuthorityTold => TaskSource::Dossiers,
-            Self::CourtTold | Self::RecordsKept | Self::LeftPaused | Self::ShareKept => TaskSource::Releases,
+            Self::CourtTold | Self::RecordsKept | Self::LeftPaused | Self::ShareKept | Self::RecallFollowedUp => {
+                TaskSource::Releases
+            }
         }
     }
 
@@ -348,6 +356,7 @@ impl Tick {
             Self::LeftPaused => "decide_paused_share",
             Self::ShareKept => "take_back_again",
             Self::NotErased => "finish_erasure",
+            Self::RecallFollowedUp => "follow_up_recall",
             Self::LateRequestKept => "undo_late_request",
         }
     }

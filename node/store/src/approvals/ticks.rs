@@ -72,7 +72,17 @@ impl Ticks {
     /// When this store got its ticks: when it was made, or upgraded from a version without them.
     #[boxed]
     pub async fn since(&self) -> Result<Timestamp, StoreError> {
-        let select = query("SELECT value FROM store_note WHERE name = 'ticks_since'");
+        self.time_of_migration("ticks_since").await
+    }
+
+    /// When this store was made, or upgraded from a version that had no tasks for what partners do.
+    #[boxed]
+    pub async fn partner_tasks_since(&self) -> Result<Timestamp, StoreError> {
+        self.time_of_migration("partner_tasks_since").await
+    }
+
+    async fn time_of_migration(&self, note: &'static str) -> Result<Timestamp, StoreError> {
+        let select = query("SELECT value FROM store_note WHERE name = $1").bind(note);
         let seconds: i64 = columns::parse_column(&select.fetch_one(&mut self.database.read().await?).await?, "value")?;
         Timestamp::from_micros(seconds.saturating_mul(1_000_000)).ok_or(StoreError::Corrupt { column: "value" })
     }

@@ -18,7 +18,7 @@ const IDS_MAX: usize = 1_000;
 #[derive(Debug, Clone, Args)]
 pub(super) struct TickOptions {
     /// printouts_destroyed, applicant_told, measure_kept, authority_told, court_told, records_kept, left_paused,
-    /// share_kept or not_erased
+    /// share_kept, not_erased, late_request_kept or recall_followed_up
     #[arg(value_name = "WHAT", value_parser = typed::word::<Tick>)]
     tick: Tick,
     /// The recalls, delisting requests, entries, changes of dossiers, records or parties that the tasks are about

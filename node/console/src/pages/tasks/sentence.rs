@@ -169,6 +169,12 @@ impl TaskDescriber<'_> {
                 let to = record_page::address_of(*record).unwrap_or_default();
                 self.say(words.take_back_again, &[name, &from], to).note(words.take_back_again_note.to_owned())
             }
+            TaskKind::FollowUpRecall { .. } if is_many => self.many(words.follow_up_recall_many),
+            TaskKind::FollowUpRecall { record, parties } => {
+                let states = language.the_states(parties.iter().map(MemberId::as_str));
+                let sentence = self.say(words.follow_up_recall, &[&states], format!("/recalls/{record}"));
+                sentence.note(record.to_string())
+            }
             TaskKind::FinishErasure { record, is_stopped } => {
                 let note = if *is_stopped { words.erasure_stopped } else { words.erasure_waits };
                 self.say(words.finish_erasure, &[name], format!("/records/{record}/erase")).note(note.to_owned())

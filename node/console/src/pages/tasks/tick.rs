@@ -22,6 +22,7 @@ texts! { struct Words {
     share_kept: "Keep the share", "Maintenir le partage";
     not_erased: "Keep the record", "Conserver le document";
     late_request_kept: "Let it stand", "Ne rien y changer";
+    recall_followed_up: "It has been followed up", "La suite a été donnée";
     selection: "Your selection", "Votre sélection";
     all: "All {} on this page", "Les {} tâches de cette page";
     none: "Tick at least one task.", "Cochez au moins une tâche.";
@@ -54,6 +55,7 @@ fn label(language: Language, tick: Tick) -> &'static str {
         Tick::LeftPaused => words.paused,
         Tick::ShareKept => words.share_kept,
         Tick::NotErased => words.not_erased,
+        Tick::RecallFollowedUp => words.recall_followed_up,
         Tick::LateRequestKept => words.late_request_kept,
     }
 }

@@ -18,6 +18,7 @@ impl TaskKind {
             | Self::DecideLostShare { record, .. }
             | Self::TakeBackAgain { record, .. }
             | Self::FinishErasure { record, .. }
+            | Self::FollowUpRecall { record, .. }
             | Self::AnswerInquiry { inquiry: record, .. }
             | Self::AnswerRelease { request: record, .. }
             | Self::AnswerQuestion { proposal: record, .. }
