@@ -102,7 +102,9 @@ async fn listing(story: &mut Transcript, proposal: String) -> Case {
     story.setup.file("tape.wav", "a recording");
     story.setup.file("tape.yaml", &format!("{EVIDENCE}links: [{proposal}]"));
     let evidence = first_id(&story.command(DESK, "evidence add ~/tape.wav -f ~/tape.yaml").await, "FR-E-");
-    story.approved_unseen(DESK, &format!("evidence share {evidence} --with DE")).await;
+    let alone = story.command(DESK, &format!("proposal share {proposal} --with DE --until 90d")).await;
+    story.unseen(DESK, &format!("approve withdraw {}", first_id(&alone, "A-"))).await;
+    story.approved_unseen(DESK, &format!("proposal share {proposal} {evidence} --with DE")).await;
 
     let tabling = story.request(DESK, &format!("proposal table {proposal}")).await;
     story.command(APPROVER, "tasks").await;
