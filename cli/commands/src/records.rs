@@ -280,12 +280,15 @@ async fn share(session: &mut Session<'_>, kind: RecordKind, options: ShareOption
     session.output.working("checking what each partner would see");
     let reached = request.preview(&node).await.map_err(|error| asked.refused(error))?;
     warn_of_hidden_records(session, &reached);
-    let left_behind = left_behind::notes(&node, &named, &request).await.map_err(|error| asked.refused(error))?;
     let approval = request.send(&node).await.map_err(|e| asked.refused(e))?;
     options.until.iter().for_each(|until| session.output.note(&until.in_local_and_utc()));
     // Sharing makes no command for the list, so there is nothing to sign.
     approve::report_pending(session, &node, approval, |_| false).await?;
-    left_behind.iter().for_each(|note| session.output.note(note));
+    // The request exists already, so a failure here must not make anybody repeat it.
+    let unknown = "what stays behind could not be listed: see  comity evidence list --about ID";
+    for note in left_behind::notes(&node, &named, &request).await.unwrap_or_else(|_| vec![unknown.to_owned()]) {
+        session.output.note(&note);
+    }
     Ok(())
 }
 

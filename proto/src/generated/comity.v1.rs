@@ -1549,6 +1549,9 @@ pub struct Reached {
     /// The same as codes, in the same order.
     #[prost(message, repeated, tag = "5")]
     pub missing_codes: ::prost::alloc::vec::Vec<Code>,
+    /// Only from PreviewShare: the share would replace no earlier terms, and undo no taking back from this party.
+    #[prost(bool, tag = "6")]
+    pub is_first_share: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct RecordVersion {

@@ -1,6 +1,6 @@
 //! The own evidence and incidents that a share of their proposal leaves behind. Nothing is shared that was not named.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use comity_client::answer::{ProposalStatus, Record, RecordFilter, RecordState, ShareRequest};
 use comity_client::{CallError, Node};
@@ -13,6 +13,8 @@ use super::view::title;
 
 /// Each proposal takes several calls, and nobody reads the evidence of more of them in a terminal.
 const PROPOSALS_MAX: usize = 20;
+/// How many records one call previews, each for up to 40 partners.
+const PREVIEWED_MAX: usize = 200;
 
 /// The lines that name what stays behind, and the command that shares it on the same terms.
 pub(super) async fn notes(node: &Node, named: &[Record], request: &ShareRequest) -> Result<Vec<String>, CallError> {
@@ -33,24 +35,24 @@ pub(super) async fn notes(node: &Node, named: &[Record], request: &ShareRequest)
         return Ok(Vec::new());
     }
 
+    let first_shares = first_shares(node, left.values(), request).await?;
     let mut lines = vec!["these stay behind, as far as you are cleared:".to_owned()];
-    // A party that has a record already is left out of its command, because a new share would replace its terms.
     let mut by_parties = BTreeMap::<Vec<MemberId>, Vec<RecordId>>::new();
     for record in left.values() {
-        let releasable_to = record.marking().map(|marking| marking.releasable_to).unwrap_or_default();
-        let lacking = request.parties.iter().filter(|party| !record.shared_with.contains(party));
-        let (allowed, forbidden): (Vec<MemberId>, Vec<MemberId>) =
-            lacking.partition(|party| releasable_to.contains(party));
-        let mut line = format!("  {}  {}  {}", record.id, record.banner, one_line(&title(&record.title)));
+        let (allowed, forbidden) = lacking_parties(record, request);
+        // INVARIANT: a printed command never undoes what two people have decided, such as a taking back or an end.
+        let (new, decided): (Vec<MemberId>, Vec<MemberId>) =
+            allowed.into_iter().partition(|party| first_shares.contains(&(record.id, *party)));
+        lines.push(format!("  {}  {}  {}", record.id, record.banner, one_line(&title(&record.title))));
         if !forbidden.is_empty() {
-            line.push_str(&format!(" (its marking does not name {})", joined(&forbidden, ", ")));
+            lines.push(format!("    not for {}: its marking does not allow that", joined(&forbidden, ", ")));
         }
-        lines.push(line);
-        // An expired or paused share has terms, too, which only a person may replace.
-        let has_no_share = |party: &MemberId| record.all_shares.iter().all(|share| share.party != *party);
-        let parties: Vec<MemberId> = allowed.into_iter().filter(has_no_share).collect();
-        if !parties.is_empty() {
-            by_parties.entry(parties).or_default().push(record.id);
+        if !decided.is_empty() {
+            let why = "an earlier share has ended, was taken back or gives nothing";
+            lines.push(format!("    not for {}: {why}", joined(&decided, ", ")));
+        }
+        if !new.is_empty() {
+            by_parties.entry(new).or_default().push(record.id);
         }
     }
     let until = request.until.map(|until| format!(" --until {until}")).unwrap_or_default();
@@ -59,6 +61,33 @@ pub(super) async fn notes(node: &Node, named: &[Record], request: &ShareRequest)
         lines.push(format!("next:  comity evidence share {} --with {}{until}", ids.join(" "), joined(&parties, ",")));
     }
     Ok(lines)
+}
+
+/// The parties of the request that do not get a record: those that its marking names, and the others.
+fn lacking_parties(record: &Record, request: &ShareRequest) -> (Vec<MemberId>, Vec<MemberId>) {
+    let releasable_to = record.marking().map(|marking| marking.releasable_to).unwrap_or_default();
+    let lacking = request.parties.iter().filter(|party| !record.shared_with.contains(party));
+    lacking.partition(|party| releasable_to.contains(party))
+}
+
+async fn first_shares(
+    node: &Node,
+    records: impl Iterator<Item = &Record>,
+    request: &ShareRequest,
+) -> Result<BTreeSet<(RecordId, MemberId)>, CallError> {
+    // The node previews a share only if every marking names every party.
+    let mut by_parties = BTreeMap::<Vec<MemberId>, Vec<_>>::new();
+    for record in records {
+        by_parties.entry(lacking_parties(record, request).0).or_default().push((record.id, None));
+    }
+    let mut found = BTreeSet::new();
+    for (parties, records) in by_parties.into_iter().filter(|(parties, _)| !parties.is_empty()) {
+        for records in records.chunks(PREVIEWED_MAX) {
+            let share = ShareRequest { records: records.to_vec(), parties: parties.clone(), until: request.until };
+            found.extend(share.first_shares(node).await?);
+        }
+    }
+    Ok(found)
 }
 
 /// The evidence and incidents that can be shared, on a proposal and on the entry that it created or amends.

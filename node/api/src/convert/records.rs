@@ -79,6 +79,7 @@ pub(crate) fn release_preview(reached: ReleasePreview) -> v1::Reached {
         sees: reached.sees.map_or("", ReleaseLevel::as_str).to_owned(),
         missing: reached.missing,
         missing_codes: reached.missing_codes.into_iter().map(raw_code).collect(),
+        is_first_share: false,
     }
 }
 

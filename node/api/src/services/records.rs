@@ -334,7 +334,11 @@ impl v1::record_service_server::RecordService for Records {
             .preview_share(&caller.peer.id, records, parties, until)
             .await
             .map_err(status::of)?;
-        let reached = found.reached.into_iter().map(convert::release_preview).collect();
+        let reached = found.reached.into_iter().map(|preview| v1::Reached {
+            is_first_share: !found.decided_before.contains(&(preview.record, preview.party)),
+            ..convert::release_preview(preview)
+        });
+        let reached = reached.collect();
         Ok(Response::new(v1::PreviewShareResponse { reached, cautions: convert::cautions(found.cautions) }))
     }
 

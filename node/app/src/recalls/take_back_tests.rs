@@ -487,3 +487,16 @@ async fn an_expulsion_pauses_only_that_states_shares_and_unconfirms_its_policy()
         assert_eq!(node.policies.is_unconfirmed(member(party)), is_paused, "{party}");
     }
 }
+
+#[tokio::test]
+async fn a_preview_says_that_a_record_was_taken_back_even_if_it_had_never_been_fetched() {
+    let node = node().await;
+    let id = shared(&node, "restricted").await;
+    let germany = member("DE");
+    let chosen = TakeBackSelection::Records([id].into());
+    node.approve(node.recalls.request_taking_back(&operator(), germany, chosen).await.unwrap()).await;
+
+    let preview = node.records.sharing.preview_share(&operator(), vec![(id, None)], vec![germany], None).await;
+
+    assert!(preview.unwrap().decided_before.contains(&(id, germany)));
+}

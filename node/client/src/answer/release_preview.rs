@@ -43,6 +43,13 @@ impl ShareRequest {
         Ok((reached, read_cautions(answer.cautions)))
     }
 
+    /// The records and parties for which it would replace no earlier terms, and undo no taking back.
+    pub async fn first_shares(&self, node: &Node) -> Result<Vec<(RecordId, MemberId)>, CallError> {
+        let answer = node.records().preview_share(self.to_wire(String::new())).await?.into_inner();
+        let first = answer.reached.into_iter().filter(|reached| reached.is_first_share);
+        first.map(|reached| ReleasePreview::read(reached).map(|preview| (preview.record, preview.party))).collect()
+    }
+
     /// Requests approval of the share.
     pub async fn send(&self, node: &Node) -> Result<Approval, CallError> {
         Approval::try_from(node.records().share_records(self.to_wire(node.request_id())).await?.into_inner())

@@ -10,7 +10,7 @@ use comity_core::{MemberId, RecordId, Timestamp};
 use crate::boxed::boxed;
 use crate::database::Connection;
 use crate::database::columns;
-use crate::database::sql::query;
+use crate::database::sql::{query, select_in};
 use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
 use crate::records::later_decisions::{self, LaterDecision};
@@ -42,6 +42,14 @@ impl Records {
     #[boxed]
     pub async fn later_decisions(&self, share: &NewShare, approval: u64) -> Result<Vec<LaterDecision>, StoreError> {
         later_decisions::find(&mut self.database.read().await?, &self.sealer, share, approval).await
+    }
+
+    /// The pairs of these records for which a share, earlier terms or a taking back are stored.
+    #[boxed]
+    pub async fn decided_pairs(&self, records: &[RecordId]) -> Result<BTreeSet<(RecordId, MemberId)>, StoreError> {
+        let keys: Vec<String> = records.iter().map(ToString::to_string).collect();
+        let select = "SELECT record, party FROM share WHERE record IN";
+        select_in(&mut self.database.read().await?, select, None, &keys, "").await?.iter().map(pair_of).collect()
     }
 
     /// Ends the shares and grants of records for one party, which gets a retraction of each that it has. If it is not

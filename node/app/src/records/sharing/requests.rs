@@ -16,7 +16,7 @@ use comity_store::records::StoredRecord;
 
 use crate::action::ApprovalRequest;
 use crate::boxed::boxed;
-use crate::error::AppError;
+use crate::error::{AppError, InternalError};
 use crate::plan::PlanContext;
 use crate::policies::releases::{InactivePartyRule, ProposedChange};
 use crate::records::ensure_not_taken_back;
@@ -32,6 +32,8 @@ pub struct SharePreview {
     pub reached: Vec<ReleasePreview>,
     /// The terms and the lost versions that it would replace.
     pub cautions: Vec<CautionCode>,
+    /// The records and parties on which people have decided before.
+    pub decided_before: BTreeSet<(RecordId, MemberId)>,
 }
 
 impl RecordSharing {
@@ -104,7 +106,8 @@ impl RecordSharing {
         let mut cautions = self.cautions.replaced_terms_in_preview(author, &records, &parties, until).await?;
         cautions.extend(self.cautions.lost_versions(&records).await?);
         cautions.extend(self.cautions.last_copies_ended(&records, Some(&parties)).await?);
-        Ok(SharePreview { reached, cautions })
+        let decided_before = self.store.records().decided_pairs(&records).await.map_err(InternalError::Store)?;
+        Ok(SharePreview { reached, cautions, decided_before })
     }
 
     /// Returns the current records if all of them can be shared with these parties.
