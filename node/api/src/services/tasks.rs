@@ -87,6 +87,12 @@ impl v1::task_service_server::TaskService for Tasks {
                 }
                 _ => Err(status::field("ids", FieldProblem::invalid("expected an id such as A-7K3M9QXT/3F9A2C1D07"))),
             },
+            Tick::RecallFollowedUp => {
+                let expected = FieldProblem::invalid("expected a record and a party, such as FR-E-7K3M9QXT2V4N6R8W/DE");
+                let (record, party) = text.split_once('/').ok_or_else(|| status::field("ids", expected))?;
+                let record: RecordId = convert::parse("ids", record)?;
+                convert::parse("ids", party).map(|party: MemberId| format!("{record}/{party}"))
+            }
             Tick::LateRequestKept => convert::parse("ids", text).map(|id: ApprovalId| id.to_string()),
             Tick::RecordsKept => convert::parse("ids", text).map(|party: MemberId| party.to_string()),
             Tick::PrintoutsDestroyed
@@ -94,7 +100,6 @@ impl v1::task_service_server::TaskService for Tasks {
             | Tick::CourtTold
             | Tick::LeftPaused
             | Tick::ShareKept
-            | Tick::RecallFollowedUp
             | Tick::NotErased => convert::parse("ids", text).map(|id: RecordId| id.to_string()),
         };
         let ids: BTreeSet<String> = ids.iter().map(id).collect::<Result<_, _>>()?;

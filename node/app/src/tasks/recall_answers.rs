@@ -3,40 +3,36 @@
 use comity_core::Timestamp;
 use comity_core::messages::task::{TaskKind, Tick};
 use comity_core::sharing::recall::Answer;
-use comity_store::recalls::StoredRecall;
+use comity_store::recalls::{PartyAnswer, StoredRecall};
 
 use crate::error::{AppError, InternalError};
 use crate::tasks::item::Item;
 use crate::tasks::services::{TaskQuery, TaskServices};
 
 impl TaskServices {
-    /// One item for each record. They are shown as one task.
+    /// One item for each answer. They are shown as one task.
     pub(super) async fn recalls_to_follow_up(&self, of: &TaskQuery<'_>) -> Result<Vec<Item>, AppError> {
         let since = self.store.ticks().partner_tasks_since().await.map_err(InternalError::Store)?;
         let mut items = Vec::new();
         for recall in self.store.recalls().not_complied_with(since).await.map_err(InternalError::Store)? {
             if self.recalls.may_see_made(of.person, &recall).await? {
-                items.push(item(&recall, since));
+                items.extend(recall.parties.iter().filter_map(|answer| item(&recall, answer, since)));
             }
         }
         self.with_ticks(Tick::RecallFollowedUp, of, items).await
     }
 }
 
-fn item(recall: &StoredRecall, since: Timestamp) -> Item {
+/// Its id names the party, so that a tick never covers another party's answer that came after the page was shown.
+fn item(recall: &StoredRecall, answer: &PartyAnswer, since: Timestamp) -> Option<Item> {
+    let at = answer.answered.filter(|at| answer.answer == Some(Answer::CannotComply) && *at >= since)?;
     let record = recall.record;
-    let mut parties = Vec::new();
-    let mut tick_keys = Vec::new();
-    for answer in recall.parties.iter().filter(|party| party.answer == Some(Answer::CannotComply)) {
-        if let Some(at) = answer.answered.filter(|at| *at >= since) {
-            parties.push(answer.party);
-            // A tick covers the answers that had come, so a further one gives the task again.
-            tick_keys.push(format!("{record}/{}/{}", answer.party, at.as_micros()));
-        }
-    }
-    let keys = tick_keys.iter().map(|answer| format!("cannot-comply/{answer}")).collect();
-    let item = Item::new(TaskKind::FollowUpRecall { record, parties }, record);
-    Item { keys, tick_keys, ..item.marked(&recall.marking).grouped("", 1) }
+    let party = answer.party;
+    let item = Item::new(TaskKind::FollowUpRecall { record, party }, format!("{record}/{party}"));
+    // A further answer of the party gives the task again.
+    let tick_key = format!("{}/{}", item.about, at.as_micros());
+    let keys = vec![format!("cannot-comply/{tick_key}")];
+    Some(Item { keys, tick_keys: vec![tick_key], ..item.marked(&recall.marking).grouped("", 1) })
 }
 
 #[cfg(test)]
@@ -68,13 +64,13 @@ mod tests {
     async fn each_answer_that_a_partner_cannot_comply_is_a_task_until_it_is_ticked_off_or_replaced() {
         let node = node().await;
         let record = recalled(&node).await;
-        let task = [TaskKind::FollowUpRecall { record, parties: vec![member("DE")] }];
+        let task = [TaskKind::FollowUpRecall { record, party: member("DE") }];
         answer(&node, record, Answer::Destroyed, comity_system::now()).await;
         assert_eq!(open(&node).await, []);
 
         answer(&node, record, Answer::CannotComply, comity_system::now()).await;
         assert_eq!(open(&node).await, task);
-        node.tasks.tick(&operator(), Tick::RecallFollowedUp, [record.to_string()].into(), false).await.unwrap();
+        node.tasks.tick(&operator(), Tick::RecallFollowedUp, [format!("{record}/DE")].into(), false).await.unwrap();
         assert_eq!(open(&node).await, []);
 
         answer(&node, record, Answer::CannotComply, comity_system::now()).await;

@@ -105,9 +105,8 @@ crate::values::code::codes! {
             if *is_stopped { "it was approved, and not carried out" } else { "a partner has not answered its recall" }
         )]
         FinishErasure = "FINISH_ERASURE" { record: RecordId, is_stopped: bool },
-        /// `parties` may still have the record, or have passed it on.
-        #[error("decide what follows: a partner cannot comply with a recall")]
-        FollowUpRecall = "FOLLOW_UP_RECALL" { record: RecordId, parties: Vec<MemberId> },
+        #[error("decide what follows: {party} cannot comply with a recall")]
+        FollowUpRecall = "FOLLOW_UP_RECALL" { record: RecordId, party: MemberId },
         #[error("destroy your printouts and copies of a record that {} has recalled", record.originator())]
         DestroyPrintouts = "DESTROY_PRINTOUTS" { recall: RecordId, record: RecordId },
         #[error("vote on a ballot of {proposer}")]

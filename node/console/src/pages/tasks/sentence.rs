@@ -170,9 +170,8 @@ impl TaskDescriber<'_> {
                 self.say(words.take_back_again, &[name, &from], to).note(words.take_back_again_note.to_owned())
             }
             TaskKind::FollowUpRecall { .. } if is_many => self.many(words.follow_up_recall_many),
-            TaskKind::FollowUpRecall { record, parties } => {
-                let states = language.the_states(parties.iter().map(MemberId::as_str));
-                let sentence = self.say(words.follow_up_recall, &[&states], format!("/recalls/{record}"));
+            TaskKind::FollowUpRecall { record, party } => {
+                let sentence = self.say(words.follow_up_recall, &[&the(*party)], format!("/recalls/{record}"));
                 sentence.note(record.to_string())
             }
             TaskKind::FinishErasure { record, is_stopped } => {

@@ -54,8 +54,8 @@ texts! { pub(super) struct Words {
         "Il avait été repris avant la restauration, ce qui n’a été connu qu’après le nouveau partage.";
     follow_up_recall: "Decide what follows: your recall cannot be complied with by {}",
         "Décider de la suite : votre rappel ne peut pas être exécuté par {}";
-    follow_up_recall_many: "Decide what follows: partners cannot comply with {} of your recalls",
-        "Décider de la suite : des partenaires ne peuvent pas exécuter {} de vos rappels";
+    follow_up_recall_many: "Decide what follows: {} replies say that a partner cannot comply with your recall",
+        "Décider de la suite : selon {} réponses, un partenaire ne peut pas exécuter votre rappel";
     finish_erasure: "Decide on the erasure of {}", "Statuer sur l’effacement de {}";
     erasure_stopped: "Its erasure was approved, and not carried out.", "Son effacement a été approuvé, mais pas exécuté.";
     erasure_waits: "A partner has not replied to its recall.", "Un partenaire n’a pas répondu à son rappel.";
