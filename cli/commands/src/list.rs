@@ -138,9 +138,9 @@ pub(crate) enum ListCommand {
     },
     /// Table a motion to delist an entry, or up to 1000 on one ground; another person must approve
     ///
-    /// The members vote on it. Only in two cases is it adopted after a waiting period, unless all other voting members
-    /// vote to keep the entry: if this member proposed the entry, or if another member had a measure on it and all
-    /// measures have ended. The request prints the rule and the deadline that will apply.
+    /// The federation's rule for delistings decides it, except in two cases: if this member proposed the entry, or if
+    /// another member had a measure on it and all measures have ended. Then it is adopted after a waiting period,
+    /// unless all other voting members vote to keep the entry. The request prints how and when its ballot would end.
     ///
     /// The grounds court_annulment and mistaken_identity erase the entry's text everywhere. They do not erase the
     /// statement, so leave the subject's name out of it. Each of those annulments is tabled by itself.

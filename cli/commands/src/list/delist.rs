@@ -61,6 +61,7 @@ pub(super) async fn run(session: &mut Session<'_>, options: DelistOptions) -> Re
     approve::deferred_set_with_texts(session, &node, requested, |it| it.delists(&entries, ground, &statement)).await?;
     if let Some(id) = id {
         motions::note_rule(session, &node, &id).await;
+        session.output.note(&format!("for the rule and the deadline of each:  comity approve show {id}"));
     }
     Ok(())
 }
