@@ -14,6 +14,7 @@ mod sheet;
 mod styles;
 mod table;
 mod taken_out;
+mod text_formula;
 mod xls;
 mod xlsx;
 

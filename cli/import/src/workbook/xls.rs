@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 
 use cfb::CompoundFile;
 
-use self::cell::{FORMULA, Values, font, has_blank_result, is_cell};
+use self::cell::{FORMULA, Values, font, has_blank_result, has_zero_for_text, is_cell};
 use self::record::{Pieces, Record, u16_at, u32_at};
 use super::sheet::{
     Area, Areas, HAS_PASSWORD, Row, Rows, SHEETS_MAX, SheetName, TOO_MANY_SHEETS, TOO_MUCH_TEXT, damaged, malformed,
@@ -178,6 +178,7 @@ impl Xls {
                 _ if is_cell(kind) => {
                     cells.push((u16_at(data, 0).ok_or_else(|| refused("has a cell without a row"))?, at as u32));
                     if kind == FORMULA {
+                        calculation.is_denied |= has_zero_for_text(&self.stream, at);
                         calculation.has_result |= !has_blank_result(data);
                         calculation.is_left_to_loading |=
                             u16_at(data, 14).is_some_and(|it| it & CALCULATE_ON_LOADING > 0);

@@ -4,6 +4,7 @@ use super::styles::Styles;
 use crate::element::{Element, non_blank};
 use crate::text::plain_digits;
 use crate::workbook::cells::{Cell, DateParts, RichText, Run, Unclear, UnreadCause};
+use crate::workbook::text_formula::gives_text;
 
 /// The elements in which texts and other elements alternate: paragraphs, headings, and what a line is made of.
 pub(super) const MIXED: &[&str] =
@@ -28,10 +29,9 @@ pub(super) fn read(cell: &Element, style: Option<&str>, styles: &Styles) -> Opti
     let mut content = CellDisplay { styles, runs: Vec::new(), has_paragraph: false, has_unknown_content: false };
     content.add_paragraphs(cell);
     let shown: String = content.runs.iter().map(|(text, _)| text.as_str()).collect();
-    // A program that calculates nothing writes no value or 0, and nothing to show.
-    let has_result = VALUES.iter().any(|name| cell.has_attribute(name)) && cell.attribute("value") != Some("0");
-    if let Some(formula) = cell.attribute("formula").filter(|_| !content.has_paragraph && !has_result) {
-        return Some(Cell::of_formula(formula.split_once('=').map_or(formula, |(_, rest)| rest)));
+    let formula = cell.attribute("formula").map(|formula| formula.split_once('=').map_or(formula, |(_, rest)| rest));
+    if let Some(formula) = formula.filter(|formula| lacks_result(cell, formula, content.has_paragraph)) {
+        return Some(Cell::of_formula(formula));
     }
     let stated = cell.attribute("string-value").unwrap_or_default();
     let is_blank = shown.trim().is_empty();
@@ -45,6 +45,14 @@ pub(super) fn read(cell: &Element, style: Option<&str>, styles: &Styles) -> Opti
     let text = value.map_or_else(|| RichText::of(&content.runs), RichText::from);
     let cell = text.cell(styles.strikes(style) == Some(true))?;
     Some(if styles.may_strike(style) { cell.with_unclear(Unclear::MaybeStruck) } else { cell })
+}
+
+/// A program that calculates nothing writes no value or 0, and nothing to show.
+fn lacks_result(cell: &Element, formula: &str, has_paragraph: bool) -> bool {
+    if cell.attribute("value") == Some("0") {
+        return !has_paragraph || gives_text(formula);
+    }
+    !has_paragraph && !VALUES.iter().any(|name| cell.has_attribute(name))
 }
 
 /// What its attributes say. `None` if the text that it shows says all.

@@ -32,6 +32,8 @@ fn unknown_content_and_a_missing_result_make_a_cell_unread() {
         (r#"<c t="inlineStr"><v>1.0</v><is><t>1.</t></is></c>"#, "", None),
         ("<c><f>A2</f><v>7</v></c>", ON_LOADING, None),
         ("<c><f>A2</f><v>0</v></c>", CALCULATED, None),
+        ("<c><f>A2&amp;B2</f><v>0</v></c>", CALCULATED, Some(NotCalculated)),
+        (r#"<c t="str"><f>TRIM(A2)</f><v>0</v></c>"#, CALCULATED, None),
         (r#"<c t="str"><f>A2</f><v></v></c><c t="str"><f>A2</f><v>-</v></c>"#, CALCULATED, None),
         (r#"<c t="e"><f>A2</f><v>#N/A</v></c>"#, "", None),
     ] {
@@ -45,6 +47,7 @@ fn unknown_content_and_a_missing_result_make_a_cell_unread() {
         (r#" table:formula="of:=A2" office:value-type="string">"#, Some(NotCalculated)),
         (r#" table:formula="of:=A2" office:value-type="float" office:value="0">"#, Some(NotCalculated)),
         (r#" table:formula="of:=A2" office:value-type="float" office:value="0"><text:p>0</text:p>"#, None),
+        (r#" table:formula="of:=TRIM([.A2])" office:value="0"><text:p>0</text:p>"#, Some(NotCalculated)),
         (r#" table:formula="of:=A2" office:string-value="">"#, None),
         ("><office:annotation><text:p>Ada</text:p></office:annotation>", None),
     ] {

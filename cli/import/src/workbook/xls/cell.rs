@@ -3,6 +3,7 @@
 use super::record::{CONTINUE, Pieces, Record, Text, u16_at, u32_at};
 use crate::workbook::cells::{Cell, RichText, Run, UnreadCause};
 use crate::workbook::styles::{SharedStrings, Styles};
+use crate::workbook::text_formula::tokens_give_text;
 
 pub(super) const SHARED_TEXT: u16 = 0x00FD;
 pub(super) const TEXT: u16 = 0x0204;
@@ -15,8 +16,9 @@ pub(super) const TEXT_OF_FORMULA: u16 = 0x0207;
 pub(super) const TRUTH_VALUE: u16 = 0x0205;
 /// The cells of versions before Excel 5, which have no place in a newer workbook.
 const OLDER_CELLS: [u16; 7] = [0x0002, 0x0003, 0x0004, 0x0005, 0x0206, 0x0406, 0x007E];
+const SHARED_FORMULA: u16 = 0x04BC;
 /// A shared formula, an array or a table can stand between a formula and its text.
-const BEFORE_TEXT: [u16; 4] = [0x04BC, 0x0221, 0x0236, CONTINUE];
+const BEFORE_TEXT: [u16; 4] = [SHARED_FORMULA, 0x0221, 0x0236, CONTINUE];
 
 /// What the cells of a workbook refer to.
 #[derive(Default)]
@@ -33,6 +35,22 @@ pub(super) fn is_cell(kind: u16) -> bool {
 /// Whether the result of a formula is what a program writes that calculates nothing: 0, or an empty text.
 pub(super) fn has_blank_result(formula: &[u8]) -> bool {
     matches!(formula.get(6..14), Some([0, 0, 0, 0, 0, 0, 0, 0] | [3, _, _, _, _, _, 0xFF, 0xFF]))
+}
+
+/// Whether the formula at this offset has the number 0 as its result, although it gives a text.
+pub(super) fn has_zero_for_text(stream: &[u8], at: usize) -> bool {
+    let Some(formula) = Record::at(stream, at).filter(|formula| formula.data.get(6..14) == Some(&[0; 8])) else {
+        return false;
+    };
+    // The first cell of a shared formula has its tokens in the next record.
+    let shared = Record::at(stream, formula.end).filter(|next| next.kind == SHARED_FORMULA);
+    let tokens = shared.map_or_else(|| tokens_at(formula.data, 20), |shared| tokens_at(shared.data, 8));
+    tokens.is_some_and(tokens_give_text)
+}
+
+/// The tokens of a formula, whose length stands at this offset.
+fn tokens_at(data: &[u8], at: usize) -> Option<&[u8]> {
+    data.get(at + 2..)?.get(..usize::from(u16_at(data, at)?))
 }
 
 impl Values {

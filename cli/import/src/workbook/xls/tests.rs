@@ -124,6 +124,23 @@ fn a_result_of_zero_counts_only_if_the_sheet_was_calculated() {
     }
 }
 
+#[test]
+fn a_formula_that_gives_a_text_and_has_zero_shows_that_the_sheet_was_not_calculated() {
+    let formula = |column, tokens: &[u8]| {
+        record(FORMULA, &[&place(0, column)[..], &[0; 14], &[tokens.len() as u8, 0], tokens].concat())
+    };
+    let joined = [0x44, 1, 0, 0, 0, 0x44, 1, 0, 1, 0, 0x08];
+    let shared = record(0x04BC, &[&[0; 8][..], &[joined.len() as u8, 0], &joined].concat());
+    let sum = formula(1, &[0x44, 1, 0, 0, 0, 0x42, 1, 4, 0]);
+    for (cells, expected) in [
+        (sum.clone(), "1: 1=0"),
+        ([formula(0, &joined), sum.clone()].concat(), "1: 0=#N/A 1=#N/A"),
+        ([formula(0, &[1, 0, 0, 0, 0]), shared, sum].concat(), "1: 0=#N/A 1=#N/A"),
+    ] {
+        assert_eq!(told(stream(&record(CALCULATED_BY, &[0; 8]), &[("List", cells)])).unwrap(), ["List", expected]);
+    }
+}
+
 proptest! {
     #[test]
     fn a_damaged_file_never_causes_a_panic(at in any::<prop::sample::Index>(), bytes in prop::collection::vec(any::<u8>(), 1..20)) {

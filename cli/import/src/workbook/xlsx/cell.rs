@@ -3,6 +3,7 @@
 use crate::element::{Element, non_blank};
 use crate::workbook::cells::{Cell, RichText, Run, UnreadCause};
 use crate::workbook::styles::SharedStrings;
+use crate::workbook::text_formula::gives_text;
 
 /// What the cells of a workbook refer to.
 pub(super) struct Values {
@@ -19,7 +20,7 @@ impl Values {
     pub(super) fn of(&self, cell: &Element, is_in_array: bool) -> Result<Option<RichText>, usize> {
         let kind = cell.attribute("t").unwrap_or("n");
         let formula = cell.child("f").map(Element::raw_text).or(is_in_array.then_some(""));
-        if let Some(formula) = formula.filter(|_| self.lacks_result(cell, kind)) {
+        if let Some(formula) = formula.filter(|formula| self.lacks_result(cell, kind, formula)) {
             return Ok(Some(Cell::of_formula(formula).into()));
         }
         let mut found: Option<RichText> = None;
@@ -54,12 +55,13 @@ impl Values {
     }
 
     /// A program that calculates nothing writes no result, an empty one, or 0.
-    fn lacks_result(&self, cell: &Element, kind: &str) -> bool {
+    fn lacks_result(&self, cell: &Element, kind: &str, formula: &str) -> bool {
         match cell.child("v").map(|value| value.raw_text().trim()) {
             _ if cell.child("is").is_some() => false,
             None => true,
             Some("") => kind != "str" || self.is_calculated_on_loading,
-            Some(value) => self.is_calculated_on_loading && !matches!(kind, "s" | "b") && value.parse() == Ok(0.0),
+            Some(value) if matches!(kind, "s" | "b") || value.parse() != Ok(0.0) => false,
+            Some(_) => self.is_calculated_on_loading || (kind == "n" && gives_text(formula)),
         }
     }
 
