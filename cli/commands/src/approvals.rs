@@ -1,6 +1,8 @@
-//! The commands for what waits for a person, `approve` and `tasks`, and what all batches share.
+//! The commands for what waits for a person, `approve`, `tasks` and `news`, and what all batches share.
 //! It mainly uses `connection`, `input`, `records` and `list`.
 
 pub(crate) mod approve;
+pub(crate) mod background;
 pub(crate) mod batches;
+pub(crate) mod news;
 pub(crate) mod tasks;

@@ -10,7 +10,7 @@ use comity_offline::EXIT_CODES;
 use comity_offline::failure::Failure;
 use comity_offline::output::Output;
 
-use crate::approvals::{approve, tasks};
+use crate::approvals::{approve, news, tasks};
 use crate::connection::context;
 use crate::connection::session::{GlobalOptions, Session};
 use crate::input::short_ids::ShortIds;
@@ -71,10 +71,12 @@ impl CommandLine {
 pub(crate) enum TopLevelCommand {
     /// What waits for you, the most urgent first, each with the command to go on with
     Tasks(tasks::TasksCommand),
+    /// What partners have sent, corrected or taken back, and what the states have decided, in the last 14 days
+    News(news::NewsCommand),
     /// Proposals to designate a subject: draft, show, share, table, withdraw
     #[command(subcommand)]
     Proposal(records::proposal::ProposalCommand),
-    /// Opinions on a partner's proposal: support, co-sponsor, question, concern
+    /// Opinions on a partner's proposal: support, co-sponsor, question, concern; replies to partners
     #[command(subcommand)]
     Opinion(records::opinion::OpinionCommand),
     /// Chemical attacks: when, where, with what, and who held whom responsible
@@ -190,6 +192,7 @@ async fn carry_out(
 ) -> Result<(), Failure> {
     // Boxed, because otherwise every command's future would be as large as the largest one.
     match noun {
+        TopLevelCommand::News(command) => Box::pin(news::run(command, session)).await,
         TopLevelCommand::Tasks(command) => Box::pin(tasks::run(command, session)).await,
         TopLevelCommand::Proposal(command) => Box::pin(records::proposal::run(command, session)).await,
         TopLevelCommand::Opinion(command) => Box::pin(records::opinion::run(command, session)).await,

@@ -8,7 +8,7 @@ const GROUPS: [(&str, &[&str]); 9] = [
     ("To try it", &["demo"]),
     ("For banks, courts and documentation groups, without a node", &["screen", "intake"]),
     ("For ministries, and with `verify` for anybody", &["list", "dossier"]),
-    ("For everybody in a ministry", &["console", "tasks", "context"]),
+    ("For everybody in a ministry", &["console", "tasks", "news", "context"]),
     (
         "For operators: cases and evidence",
         &["proposal", "opinion", "incident", "evidence", "inquiry", "release", "recall", "personal-data"],

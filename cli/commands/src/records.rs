@@ -232,7 +232,11 @@ async fn list(
         has_ballot: has_ballot.flatten(),
         ..RecordFilter::of_kind(kind)
     };
-    let (records, more) = Record::list(node, &filter, limit).await.map_err(|e| asked.refused(e))?;
+    let (mut records, more) = Record::list(node, &filter, limit).await.map_err(|e| asked.refused(e))?;
+    if kind == RecordKind::Opinion && filter.about.is_some() {
+        let first_places = Record::conversation(&records).into_iter().filter(|line| line.reached_later.is_none());
+        records = first_places.rev().map(|line| line.record.clone()).collect();
+    }
     let statuses = statuses(node, &records).await?;
     let view = RecordsView {
         records: records.iter().zip(&statuses).map(|(it, status)| RecordView::of(it, Some(status))).collect(),
@@ -240,9 +244,9 @@ async fn list(
     session.output.show(&view, |style| {
         let rows = records.iter().zip(&statuses).map(|(record, status)| {
             vec![
-                title(&record.title),
+                view::title_of(record),
                 record.id.to_string(),
-                view::status_text(record.state, status),
+                view::status_text(record.state, status) + if record.is_open_question { ", no reply yet" } else { "" },
                 banner_in_cell(&record.banner),
                 in_cell(&record.readers()),
             ]
@@ -254,6 +258,10 @@ async fn list(
             "warning: a recipient has no list, so this lacks what is linked only to the entry's proposals or to a \
              merged entry. Give --about the id of a proposal, or leave it out",
         );
+    }
+    let open = records.iter().find(|it| it.is_open_question && it.state == RecordState::Received);
+    if let Some((question, proposal)) = open.zip(filter.about) {
+        session.output.note(&format!("next:  comity opinion reply {proposal} --to {} -m TEXT", question.originator));
     }
     if more {
         session.output.note(&format!("there are more than {limit}: ask for more with --limit"));

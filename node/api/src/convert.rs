@@ -32,7 +32,7 @@ pub(crate) use self::matches::{candidate, matched_subject};
 pub(crate) use self::members::members;
 pub(crate) use self::policies::{case_outcome, explanation, party_group, policy_preview, simulation};
 pub(crate) use self::records::{
-    delisting_request, held_record, kind, lost_record, onward_release, parse_standing, recall, received_recall, record,
-    record_because, release_preview, retained_copy, withheld_share,
+    delisting_request, held_record, kind, lost_record, message, onward_release, parse_standing, recall,
+    received_recall, record, record_because, release_preview, retained_copy, withheld_share,
 };
 pub(crate) use self::reviews::{from_review_reasons, review_reasons};

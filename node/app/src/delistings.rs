@@ -7,7 +7,7 @@ mod status;
 use std::collections::BTreeMap;
 
 use comity_consensus::Consensus;
-use comity_core::list::{BallotId, EntryId};
+use comity_core::list::{BallotId, Entry, EntryId};
 use comity_core::messages::reason::Reason;
 use comity_core::records::delisting::{self, DelistingRefusal, DelistingRequest, NOTE_MAX_CHARS};
 use comity_core::records::document::{Document, ReadBody};
@@ -27,6 +27,8 @@ use crate::records::reading::RecordReader;
 use crate::records::services::RecordServices;
 use crate::records::sharing::RecordSharing;
 use crate::service::app_service;
+
+const BEFORE_LISTING_MAX_YEARS: i16 = 5;
 
 app_service! {
     /// Requests for delisting, and their refusals.
@@ -95,7 +97,9 @@ pub struct DelistingView {
     pub has_left_list: bool,
     pub(crate) undelivered: Option<UndeliveredRequest>,
     /// When the refusal was written or received, if the request is refused.
-    pub(crate) refused: Option<Timestamp>,
+    pub refused: Option<Timestamp>,
+    /// When this node registered or received it.
+    pub created: Timestamp,
     /// The record with the reason for that.
     pub refusal: Option<RecordId>,
 }
@@ -155,12 +159,13 @@ impl Delistings {
     ) -> Result<DelistingOutcome, AppError> {
         new.check()?;
         let NewDelistingRequest { entry, received, due, note, from } = new;
-        let found = self.consensus.read(|list| list.entry(&entry).map(|it| (it.proposal, it.proposer, it.is_listed())));
-        let (proposal, proposer, is_listed) = found.ok_or(AppError::NotFound("entry"))?;
-        if !is_listed {
+        let found = self.consensus.read(|list| list.entry(&entry).cloned()).ok_or(AppError::NotFound("entry"))?;
+        let Entry { proposal, proposer, listed_at, .. } = found;
+        if !found.is_listed() {
             let problem = format!("{entry} is no longer listed: there is nothing to request");
             return Err(AppError::Precondition { reason: Reason::NotListed, problem });
         }
+        ensure_not_long_before_listing(received, listed_at)?;
         if proposer != self.members.member() && !self.members.exchanges_with(proposer) {
             let problem =
                 format!("{proposer} proposed {entry} and is no longer a member: table the delisting yourself");
@@ -189,7 +194,7 @@ impl Delistings {
         let request = requests.into_iter().find(|it| it.id == id && it.proposer == self.members.member());
         let request = request.ok_or(AppError::NotFound("request"))?;
         if request.state != DelistingState::Waiting {
-            return Err(answered_already(id));
+            return Err(no_longer_waits(id, Some(&request)));
         }
         let to = id.originator();
         let refusal = DelistingRefusal { marking: self.marking_for(to), about: request.proposal, request: id, reason };
@@ -207,8 +212,8 @@ impl Delistings {
         for (id, message) in messages {
             let ReadBody::DelistingRefusal(refusal) = message else { continue };
             let request = self.delisting_requests(author).await?.into_iter().find(|it| it.id == refusal.request);
-            if !request.is_some_and(|it| it.state == DelistingState::Waiting || it.refusal == Some(*id)) {
-                return Err(answered_already(refusal.request));
+            if !request.as_ref().is_some_and(|it| it.state == DelistingState::Waiting || it.refusal == Some(*id)) {
+                return Err(no_longer_waits(refusal.request, request.as_ref()));
             }
         }
         Ok(())
@@ -256,7 +261,23 @@ fn note_on_petitioner(request: &NewRecord, petitioner: String) -> StoredNote {
     }
 }
 
-fn answered_already(request: RecordId) -> AppError {
+/// An entry that was taken over from an earlier list can have a request that is older than its number.
+fn ensure_not_long_before_listing(received: Date, listed_at: Timestamp) -> Result<(), Violations> {
+    let listed = listed_at.to_jiff().to_zoned_datetime(jiff::tz::TimeZone::UTC).date();
+    let earliest = listed.saturating_sub(jiff::Span::new().years(BEFORE_LISTING_MAX_YEARS));
+    if received >= earliest {
+        return Ok(());
+    }
+    let problem = FieldProblem::DateBefore { date: received.to_string(), earliest: earliest.to_string() };
+    let description = format!("{received} is long before the entry was listed, on {listed}: check the year");
+    Err(Violations::one("received", problem.explained(description)))
+}
+
+fn no_longer_waits(request: RecordId, view: Option<&DelistingView>) -> AppError {
+    if view.is_some_and(|view| view.state == DelistingState::Tabled && !view.has_left_list) {
+        let problem = format!("a delisting is tabled, so {request} cannot be refused until that is decided");
+        return AppError::Conflict { reason: Reason::DelistingTabled, problem };
+    }
     let problem = format!("{request} was answered already, or no longer waits for an answer");
     AppError::Conflict { reason: Reason::AlreadyAnswered, problem }
 }
@@ -276,5 +297,17 @@ impl NewDelistingRequest {
             violations.push("from", FieldProblem::TooLong { max: NOTE_MAX_CHARS });
         }
         violations.into_result()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_request_can_be_older_than_its_entry_but_not_by_decades() {
+        let listed = "2027-03-04T12:00:00Z".parse().unwrap();
+        assert!(ensure_not_long_before_listing("2026-01-12".parse().unwrap(), listed).is_ok());
+        assert!(ensure_not_long_before_listing("1999-03-04".parse().unwrap(), listed).is_err());
     }
 }

@@ -64,6 +64,7 @@ pub use approvals::view::{
     ApprovalView, ApprovalWarnings, ApproverDecision, BatchDecision, BatchView, SigningStatus, ToSign,
 };
 pub use ballots::batches::batch_requests::{BatchRequest, ProposalToTable};
+pub use ballots::cautions::background::{Background, BackgroundItem};
 pub use ballots::cautions::consequences::BallotConsequences;
 pub use ballots::cautions::entry_cautions::GapsOfEntries;
 pub use ballots::reading::cases::{CaseView, NewsFilter, NewsLine};
@@ -128,6 +129,7 @@ pub use records::drafting::withdrawing::Withdrawal;
 pub use records::feed::{Encode, FeedBatch, FeedChange, GoneReason, RecordFeed};
 pub use records::reading::holders::HeldRecord;
 pub use records::reading::pages::RecordPage;
+pub use records::reading::questions::Conversation;
 pub use records::reading::shown::{CopyFacts, Origin, OwnFacts, ShownRecord};
 pub use records::services::RecordServices;
 pub use records::sharing::requests::SharePreview;

@@ -12,6 +12,7 @@ mod certificates;
 mod dossiers;
 mod entries;
 mod erasures;
+mod from_partners;
 pub(crate) mod item;
 mod of_case;
 mod paused;
@@ -260,7 +261,7 @@ impl Tasks {
             Ok(Some(match source {
                 TaskSource::Approvals => self.waiting_approvals(of, Whose::Own).await?,
                 TaskSource::Ballots => self.open_ballots(of),
-                TaskSource::Entries => self.own_entries(of).await?,
+                TaskSource::Entries => [self.own_entries(of).await?, self.done_by_partners(of).await?].concat(),
                 TaskSource::Annulments => [self.annulled_records(of).await?, self.annulled_names().await?].concat(),
                 TaskSource::Gaps => return self.own_gaps(of).await,
                 TaskSource::Imports => self.stale_lists(of).await?,

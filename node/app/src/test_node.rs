@@ -238,7 +238,8 @@ impl TestNode {
         let item = PageItem { number: copies.progress(from).await.unwrap().last_number + 1, record, change };
         let sealed = SealedItem::new(&item, Hex32([2; 32]));
         let items = vec![ReceivedItem { sealed, item, leaf_index: 0, path: Vec::new(), is_refused: false }];
-        let page = ReceivedPage { from, envelope: Vec::new(), items, cursor: Vec::new(), at: comity_system::now() };
+        let at = comity_system::now();
+        let page = ReceivedPage { from, envelope: Vec::new(), items, cursor: Vec::new(), released_at: at, at };
         self.exchange.note_early_links(&page).await.unwrap();
         copies.apply_page(page).await.unwrap();
     }
@@ -268,7 +269,8 @@ fn copy_database(from: &Path, to: &Path) {
 fn upsert(record: RecordId, version: VersionId, json: &str, terms: Option<Terms>) -> Change {
     // Requests for assistance and for a delisting have the id of an opinion.
     let read = |kind| Document::from_json(kind, json.as_bytes());
-    let kinds = [RecordKind::Inquiry, RecordKind::DelistingRequest, RecordKind::DelistingRefusal];
+    let kinds =
+        [RecordKind::Inquiry, RecordKind::InquiryReply, RecordKind::DelistingRequest, RecordKind::DelistingRefusal];
     let document = kinds.into_iter().find_map(|kind| read(kind).ok()).unwrap_or_else(|| read(record.kind()).unwrap());
     let views = Views::of(record, version, &document, [Hex32([1; 32]); 2]);
     Change::Upsert(views.up_to(ReleaseLevel::Read, document.marking(), terms, document.links().to_vec()))

@@ -9,6 +9,7 @@ mod acknowledged;
 mod applicant_copy;
 mod approval;
 mod attack;
+mod background;
 mod ballot;
 mod batch;
 mod batch_item;
@@ -64,6 +65,7 @@ pub use self::acknowledged::{AcknowledgeError, AcknowledgeResult, AcknowledgedBa
 pub use self::applicant_copy::{ApplicantCopy, ExportedRecord, ExportedVersion};
 pub use self::approval::{Approval, ApprovalBatch, ApprovalFilter, ApprovalState, ListedAlready};
 pub use self::attack::ListedAttack;
+pub use self::background::{Background, BackgroundItem};
 pub use self::ballot::next::Next;
 pub use self::ballot::{
     Ballot, BallotError, BallotFilter, BallotKind, BallotState, Equivocation, Hold, HoldEnd, Notice, Silence, Vote,
@@ -116,6 +118,7 @@ pub use self::recall::{
     ListedRecall, Recall, RecallAnswer, RecallParty, RecallPartyState, ReceivedRecall, RetainedCopy,
 };
 pub use self::record::calls::{RecordChange, RecordFilter};
+pub use self::record::conversation::ConversationLine;
 pub use self::record::drafts::{Draft, DraftWrite, DraftWritten};
 pub use self::record::feed::{RecordEvent, RecordEvents, RecordFeed};
 pub use self::record::filtered::{FilteredDrafts, NeedsItsId};

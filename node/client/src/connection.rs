@@ -226,6 +226,11 @@ impl Node {
         Self { request_id: Some(id.into()), ..self.clone() }
     }
 
+    /// The same connection for the first of two changes, each of which needs a request id of its own.
+    pub(crate) fn for_first_change(&self) -> Self {
+        Self { request_id: self.request_id.as_ref().map(|id| format!("{id}-first")), ..self.clone() }
+    }
+
     /// The id for a call that changes something: the chosen one, or a new one. Empty if the system has no random source.
     pub(crate) fn request_id(&self) -> String {
         self.request_id.clone().unwrap_or_else(|| {

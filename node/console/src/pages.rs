@@ -4,6 +4,7 @@
 
 pub(crate) mod approvals;
 mod audit;
+mod background;
 mod ballots;
 mod batches;
 mod case_part;

@@ -5,6 +5,7 @@ pub mod action;
 pub mod action_name;
 pub mod approval;
 pub(crate) mod approval_kind;
+pub mod background;
 pub mod outcome;
 pub mod transfer;
 pub mod usual_marking;

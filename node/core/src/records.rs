@@ -5,6 +5,7 @@
 pub mod bag;
 pub mod clearance;
 pub mod conditions;
+pub mod conversation;
 pub mod delisting;
 pub mod document;
 pub(crate) mod document_version;

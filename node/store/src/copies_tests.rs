@@ -35,6 +35,7 @@ fn page(items: Vec<PageItem>, name: &str) -> ReceivedPage {
         // The root replaces the signed envelope here.
         envelope: log.root().0.to_vec(),
         cursor: name.as_bytes().to_vec(),
+        released_at: at(1),
         at: at(1),
     }
 }

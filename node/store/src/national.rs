@@ -40,6 +40,7 @@ use crate::records::erasing::Eraser;
 use crate::records::feed_steps::FeedSteps;
 use crate::records::marking_backfill;
 use crate::records::markings::Markings;
+use crate::records::message_times::MessageTimes;
 use crate::records::titles::Titles;
 use crate::restore::erasure_journal::ErasureJournal;
 use crate::restore::lost::LostRecords;
@@ -300,6 +301,11 @@ impl NationalStore {
     /// The markings of own records and of copies.
     pub fn markings(&self) -> Markings {
         Markings::new(self.inner.database.clone())
+    }
+
+    /// When questions, opinions and replies were sent.
+    pub fn message_times(&self) -> MessageTimes {
+        MessageTimes::new(self.inner.database.clone())
     }
 
     /// Searches own records and copies without reading their documents.

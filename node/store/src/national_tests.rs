@@ -213,15 +213,16 @@ async fn a_server_that_is_in_use_is_waited_for_on_postgres() {
 #[ignore = "needs PostgreSQL"]
 async fn a_store_is_migrated_only_by_the_node_that_has_its_lease_on_postgres() {
     let test = TestStore::at_server(Some(need(Need::Postgres))).await;
-    // The node that has the lease plays one whose last migration is number 35.
+    // The node that has the lease plays one whose last migration is number 36.
     test.tamper(
-        "DELETE FROM _sqlx_migrations WHERE version > 35; DELETE FROM store_note WHERE name = 'partner_tasks_since'",
+        "DELETE FROM _sqlx_migrations WHERE version > 36; DROP TABLE message_time;
+         ALTER TABLE former_marking DROP COLUMN ended_at",
     )
     .await;
     let version = async || crate::inspect(&test.location, &test.key_file(), member("FR"), FEDERATION).await.unwrap();
     let (next, ()) = tokio::join!(test.open_again(FEDERATION), async {
         tokio::time::sleep(std::time::Duration::from_millis(600)).await;
-        assert_eq!(version().await, Some(35));
+        assert_eq!(version().await, Some(36));
         test.store.close().await;
     });
     let _next = next.unwrap();

@@ -9,6 +9,7 @@ pub(crate) mod lost_shares;
 pub(crate) mod lost_version;
 pub(crate) mod marking_backfill;
 pub mod markings;
+pub mod message_times;
 pub(crate) mod raised_marking;
 mod revising;
 pub(crate) mod rows;

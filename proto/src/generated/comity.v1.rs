@@ -254,6 +254,8 @@ pub struct Caution {
     /// For that, an annulment or a dossier: OTHER_ENTRIES (entries). For an annulment: ANNULS_MERGED (entries).
     /// For a recall or a taking back: BALLOT_MAY_OPEN (approval), LOST_RECORDS_STAY (party) and NOT_FETCHED, which a policy can have, too.
     /// For a review: DELISTING_REQUESTED, OPEN_GAPS (entry, kinds), NO_MEASURE_LEFT, NAMES_ANNULLED (entries).
+    /// For a tabling, a vote, a review, a delisting or its refusal: NEW_EVIDENCE and OPEN_QUESTION (askers).
+    /// For a reply: QUESTION_SINCE (askers).
     /// For a delisting: OWN_MEASURE (legal_act), MEASURES_OF_OTHERS (members), KEPT_BEFORE (ballot).
     /// For that, or the end of a measure: ON_OWN_LIST. For a merger: MERGER_LOSES (into, lost).
     /// For a tabling: SOURCE_CHANGED (records), SECRET_WORDS (words) and ERASED_BEFORE (marking).
@@ -289,7 +291,8 @@ pub struct ApprovalAct {
     /// The action, as `details` names it: share, table, motion, vote, attach_measure, ...
     #[prost(string, tag = "1")]
     pub kind: ::prost::alloc::string::String,
-    /// The title of the record, or the name of the subject of the entry or ballot. Empty if there is no name.
+    /// The title of the record, or the name of the subject of the entry or ballot, also for a request for delisting and
+    /// its refusal. Empty if there is no name.
     #[prost(string, tag = "2")]
     pub subject: ::prost::alloc::string::String,
     /// The members and recipients that receive something or that it is about.
@@ -315,7 +318,7 @@ pub struct ApprovalAct {
     /// For a request or grant of an onward release: lead or proceedings, if it names its use.
     #[prost(string, tag = "9")]
     pub intended_use: ::prost::alloc::string::String,
-    /// The code of `subject`, if that is the title of a record.
+    /// The code of the title of its record, if it is about one.
     #[prost(message, optional, tag = "10")]
     pub title_code: ::core::option::Option<Code>,
 }
@@ -1122,6 +1125,24 @@ pub struct Record {
     /// Own records: whether any party has ever received a version, so that it can be recalled. Only from GetRecord.
     #[prost(bool, tag = "29")]
     pub was_released: bool,
+    /// Received records that were corrected: when the first version came that the caller is cleared for. Only from GetRecord.
+    #[prost(message, optional, tag = "30")]
+    pub first_receive_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// Only when the opinions about one proposal are listed: one for each partner that has sent it, or that gets its text.
+    #[prost(message, repeated, tag = "31")]
+    pub deliveries: ::prost::alloc::vec::Vec<MessageDelivery>,
+    /// Only in such a list: it is a question that no later reply answers, and its partner has the proposal.
+    #[prost(bool, tag = "32")]
+    pub is_open_question: bool,
+}
+/// A question, opinion or reply between the originator of a proposal and one partner.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct MessageDelivery {
+    #[prost(string, tag = "1")]
+    pub partner: ::prost::alloc::string::String,
+    /// The signed time of the page that first carried its text, which both nodes know. Absent while it is not sent.
+    #[prost(message, optional, tag = "2")]
+    pub send_time: ::core::option::Option<::prost_types::Timestamp>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct WatchRecordsRequest {
@@ -7734,6 +7755,53 @@ pub struct Case {
     #[prost(string, repeated, tag = "3")]
     pub proposals: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct GetBackgroundsRequest {
+    /// At most 20.
+    #[prost(message, repeated, tag = "1")]
+    pub cases: ::prost::alloc::vec::Vec<DecidedCase>,
+}
+/// What one decision is about.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DecidedCase {
+    /// At most 3 whole ids of proposals, ballots or entries, such as an amendment and its entry.
+    #[prost(string, repeated, tag = "1")]
+    pub ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct GetBackgroundsResponse {
+    /// One for each case, in the same order.
+    #[prost(message, repeated, tag = "1")]
+    pub backgrounds: ::prost::alloc::vec::Vec<Background>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Background {
+    /// First the evidence, then the messages, then the requests for delisting; of each, the newest first. At most 50.
+    #[prost(message, repeated, tag = "1")]
+    pub items: ::prost::alloc::vec::Vec<BackgroundItem>,
+    /// How many more the caller may see. They are the oldest, and open ones are left out last.
+    #[prost(uint32, tag = "2")]
+    pub omitted: u32,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct BackgroundItem {
+    #[prost(string, tag = "1")]
+    pub record: ::prost::alloc::string::String,
+    /// new_evidence, evidence, open_question, opinion, reply, delisting_request or refused_request. Evidence is new if it
+    /// came after the last decision on the case or, before the first, if it is not the proposer's.
+    #[prost(string, tag = "2")]
+    pub kind: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub title: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "4")]
+    pub title_code: ::core::option::Option<Code>,
+    /// The marking, in one line.
+    #[prost(string, tag = "5")]
+    pub banner: ::prost::alloc::string::String,
+    /// When its present version was written or received.
+    #[prost(message, optional, tag = "6")]
+    pub time: ::core::option::Option<::prost_types::Timestamp>,
+}
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetNewsRequest {
     /// The most lines. At most 1000. If 0, 50.
@@ -7758,8 +7826,8 @@ pub struct GetNewsResponse {
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct NewsLine {
     /// PROPOSAL_SHARED, INCIDENT_SHARED, EVIDENCE_SHARED, COMMENTED, ANSWERED, DELISTING_REFUSED, INQUIRY_REPLIED,
-    /// RELEASE_GRANTED, RELEASE_REFUSED, RECALLED,
-    /// LISTED, DELISTED, ANNULLED, ADOPTED, REJECTED or WITHDRAWN.
+    /// RELEASE_GRANTED, RELEASE_REFUSED, CORRECTED, UNAVAILABLE, RECALLED,
+    /// LISTED, DELISTED, ANNULLED, ADOPTED, REJECTED, WITHDRAWN or UNANSWERED.
     #[prost(message, optional, tag = "1")]
     pub kind: ::core::option::Option<Code>,
     #[prost(uint32, tag = "2")]
@@ -7767,7 +7835,7 @@ pub struct NewsLine {
     /// The member that sent it or tabled it. Empty for a delisting.
     #[prost(string, tag = "3")]
     pub member: ::prost::alloc::string::String,
-    /// For ADOPTED, REJECTED and WITHDRAWN: when the ballot was tabled, because the list does not keep when it closed.
+    /// For ADOPTED, REJECTED, WITHDRAWN and UNANSWERED: when the ballot was tabled, because the list does not keep when it closed.
     #[prost(message, optional, tag = "4")]
     pub time: ::core::option::Option<::prost_types::Timestamp>,
     /// The record that it is about, if any. ListTitles has its title. For RECALLED: the recall.
@@ -7783,6 +7851,9 @@ pub struct NewsLine {
     /// The primary name of the entry. Empty if its text was erased.
     #[prost(string, tag = "9")]
     pub subject: ::prost::alloc::string::String,
+    /// For CORRECTED: when the first version came that the caller is cleared for.
+    #[prost(message, optional, tag = "10")]
+    pub first_receive_time: ::core::option::Option<::prost_types::Timestamp>,
 }
 /// Generated client implementations.
 pub mod case_service_client {
@@ -7796,7 +7867,7 @@ pub mod case_service_client {
     )]
     use tonic::codegen::*;
     use tonic::codegen::http::Uri;
-    /// What belongs to one subject, and what has happened lately. Neither call opens a record. Operator port.
+    /// What belongs to one subject, and what has happened lately. No call opens a record. Operator port.
     #[derive(Debug, Clone)]
     pub struct CaseServiceClient<T> {
         inner: tonic::client::Grpc<T>,
@@ -7899,6 +7970,31 @@ pub mod case_service_client {
                 .insert(GrpcMethod::new("comity.v1.CaseService", "GetCase"));
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
+        /// What bears on a decision, as far as the caller is cleared: evidence, partners' opinions, open questions and requests for delisting. It reads this node's own copy of the list.
+        pub async fn get_backgrounds(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetBackgroundsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetBackgroundsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.CaseService/GetBackgrounds",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.CaseService", "GetBackgrounds"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
         /// What partners have sent and what the states have decided in the last 14 days, the newest first. It reads this node's own copy of the list.
         pub async fn get_news(
             &mut self,
@@ -7945,13 +8041,21 @@ pub mod case_service_server {
             &self,
             request: tonic::Request<super::GetCaseRequest>,
         ) -> std::result::Result<tonic::Response<super::Case>, tonic::Status>;
+        /// What bears on a decision, as far as the caller is cleared: evidence, partners' opinions, open questions and requests for delisting. It reads this node's own copy of the list.
+        async fn get_backgrounds(
+            &self,
+            request: tonic::Request<super::GetBackgroundsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetBackgroundsResponse>,
+            tonic::Status,
+        >;
         /// What partners have sent and what the states have decided in the last 14 days, the newest first. It reads this node's own copy of the list.
         async fn get_news(
             &self,
             request: tonic::Request<super::GetNewsRequest>,
         ) -> std::result::Result<tonic::Response<super::GetNewsResponse>, tonic::Status>;
     }
-    /// What belongs to one subject, and what has happened lately. Neither call opens a record. Operator port.
+    /// What belongs to one subject, and what has happened lately. No call opens a record. Operator port.
     #[derive(Debug)]
     pub struct CaseServiceServer<T> {
         inner: Arc<T>,
@@ -8058,6 +8162,51 @@ pub mod case_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetCaseSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.CaseService/GetBackgrounds" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetBackgroundsSvc<T: CaseService>(pub Arc<T>);
+                    impl<
+                        T: CaseService,
+                    > tonic::server::UnaryService<super::GetBackgroundsRequest>
+                    for GetBackgroundsSvc<T> {
+                        type Response = super::GetBackgroundsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetBackgroundsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as CaseService>::get_backgrounds(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetBackgroundsSvc(inner);
                         let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -9998,6 +10147,12 @@ pub struct DelistingRequest {
     /// Whether the entry has left the list, by `ballot` or in another way.
     #[prost(bool, tag = "14")]
     pub has_left_list: bool,
+    /// When this node registered or received it.
+    #[prost(message, optional, tag = "15")]
+    pub create_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// When this node wrote or received its refusal.
+    #[prost(message, optional, tag = "16")]
+    pub refuse_time: ::core::option::Option<::prost_types::Timestamp>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct RegisterDelistingRequestRequest {
@@ -25049,6 +25204,9 @@ pub struct Task {
     pub ticked_by: ::prost::alloc::string::String,
     #[prost(message, optional, tag = "12")]
     pub tick_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// Whether `names` covers all items although it has fewer, because several items are about one subject.
+    #[prost(bool, tag = "13")]
+    pub has_all_names: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct TasksIncomplete {
@@ -25061,8 +25219,8 @@ pub struct TasksIncomplete {
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct TickTasksRequest {
     /// printouts_destroyed, which counts for the caller alone; applicant_told, measure_kept, authority_told,
-    /// court_told, records_kept, left_paused, share_kept, not_erased, late_request_kept or recall_followed_up, which
-    /// count for everybody.
+    /// court_told, records_kept, left_paused, share_kept, not_erased, late_request_kept, recall_followed_up,
+    /// no_reply_needed, change_noted or evidence_read, which count for everybody.
     #[prost(string, tag = "1")]
     pub tick: ::prost::alloc::string::String,
     /// The `Task.about` of each task: recalls, records, entries or parties. 1 to 1000.

@@ -184,7 +184,9 @@ async fn answers_to_outsiders(setup: &Setup, proposal: &str) -> Vec<(PathBuf, Ve
         }
         said.push((format!("{member} health").into(), health(setup, member).await));
     }
-    let no_business: [&[&str]; 6] = [
+    let no_business: [&[&str]; 8] = [
+        &["news"],
+        &["tasks"],
         &["proposal", "show", proposal],
         &["proposal", "list"],
         &["opinion", "list"],

@@ -14,13 +14,13 @@ mod shown_items;
 mod staff;
 mod status;
 mod strike;
-mod summary;
+pub(crate) mod summary;
 mod take_back;
 pub(crate) mod warnings;
 
 use clap::Subcommand;
 use comity_client::Node;
-use comity_client::answer::{Approval, ApprovalFilter, ApprovalState, DelistingRequest};
+use comity_client::answer::{Approval, ApprovalFilter, ApprovalState, Background, DelistingRequest};
 use comity_client::signing::{self, ToSign};
 use comity_core::approvals::approval::ApprovalId;
 use comity_core::approvals::approval::CautionCode;
@@ -37,6 +37,7 @@ pub(crate) use self::batch_signing::{deferred_set, deferred_set_with_texts};
 use self::calls::{about, get, key_file, not_approved};
 pub(crate) use self::change::{note_returning, show_amendment};
 use self::list::{Filter, StatusFilter, WAITING_MAX};
+use crate::approvals::background::{self, WithBackground};
 use crate::connection::client_errors::Explained as _;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
@@ -216,6 +217,7 @@ pub(crate) async fn report_pending(
     approval: Approval,
     is_asked: impl Fn(&Command) -> bool,
 ) -> Result<(), Failure> {
+    background::note(session, Background::of_approval(node, &approval).await);
     warnings::warn(session, &approval);
     let approval = match node.signing_key() {
         Some(key) if let Some(waiting) = approval.to_sign(node).explained()? => {
@@ -249,7 +251,8 @@ async fn show(
     let over = why_not_approvable(&view).filter(|_| is_pending);
     let must_wait = view.cautions.iter().any(|it| it.code.as_ref().is_some_and(CautionCode::will_pass));
     let taken_back = take_back::TitledTakeBack::of(node, &view).await?;
-    session.output.show(&view, |style| {
+    let background = Background::of_approval(node, &view).await.map_err(|error| about(&view.id).refused(error))?;
+    session.output.show(&WithBackground { decision: &view, background: background.as_ref() }, |style| {
         let mut page = Page::new(style);
         if view.cautions.iter().any(warnings::is_condition) {
             page.heading("The providers' conditions");
@@ -270,6 +273,7 @@ async fn show(
             page.field("answer due", request.due.to_string());
             page.fields("note", Some(&request.note).filter(|note| !note.is_empty()));
         }
+        background::show(&mut page, background.as_ref());
         match (&view.details, &view.details_json) {
             (Some(details), _) => {
                 if is_pending {

@@ -15,6 +15,7 @@ use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use serde::Serialize;
 
+use crate::approvals::approve::summary;
 use crate::connection::session::Session;
 use crate::input::selection::Limit;
 use crate::input::time_argument;
@@ -116,8 +117,8 @@ fn describe(page: &mut Page, TaskView { task, command, tick_command }: &TaskView
     let is_many = task.count > 1;
     let names = format!("{}{}", task.names.join("; "), if task.has_more_names() { "; ..." } else { "" });
     let about = if is_many { counted(task.count, "item") } else { task.about.clone() };
-    let what = task.approval.as_ref().map_or(&names, |approval| &approval.summary);
-    page.field("about", if what.is_empty() { about } else { format!("{about}: {}", one_line(what)) });
+    let what = task.approval.as_ref().map_or(names, |approval| summary::of(approval));
+    page.field("about", if what.is_empty() { about } else { format!("{about}: {}", one_line(&what)) });
     page.field("marking", &task.banner);
     if let Some(deadline) = task.deadline(&TimeZone::system()) {
         let due = task.due_day.map_or_else(|| time_argument::minute(Some(deadline)), |day| day.to_string());
@@ -132,7 +133,7 @@ fn describe(page: &mut Page, TaskView { task, command, tick_command }: &TaskView
         _ if task.ticked_by.is_some() => "to reopen",
         Some(Tick::MeasureKept | Tick::ShareKept | Tick::NotErased | Tick::LateRequestKept) => "to keep it",
         Some(Tick::RecordsKept) => "to leave them",
-        Some(Tick::LeftPaused) => "to leave it",
+        Some(Tick::LeftPaused | Tick::NoReplyNeeded) => "to leave it",
         _ => "once done",
     };
     page.command(label, tick_command.as_deref().unwrap_or_default());
@@ -190,6 +191,8 @@ fn next_command(task: &Task) -> String {
         TaskKind::AnswerInquiry { inquiry, .. } => format!("comity inquiry show {inquiry}"),
         TaskKind::AnswerRelease { request, .. } => format!("comity release list --name {request}"),
         TaskKind::AnswerQuestion { proposal, .. } => format!("comity opinion list --on {proposal}"),
+        TaskKind::NoteChange { ballot, .. } => format!("comity ballot show {ballot}"),
+        TaskKind::ReadEvidence { record } => format!("comity evidence show {record}"),
         TaskKind::ImportList { .. } => "comity import lists".to_owned(),
         TaskKind::DecideMatch { .. } => "comity match review".to_owned(),
         TaskKind::CloseGap { .. } => format!("comity gaps --gap {}", task.about),

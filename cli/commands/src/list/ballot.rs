@@ -10,15 +10,17 @@ mod selection;
 mod show;
 
 use clap::Subcommand;
-use comity_client::answer::{Ballot, BallotError, BallotFilter, BallotState};
+use comity_client::answer::{Background, Ballot, BallotError, BallotFilter, BallotState};
 use comity_client::{BallotAction, Node, signing};
 use comity_core::MemberId;
+use comity_core::approvals::background::case_of_motion;
 use comity_core::list::{BallotAnswer, Choice};
 use comity_core::messages::reason::Reason;
 use comity_offline::failure::Failure;
 
 use self::selection::{BallotArgument, ManyBallots};
 use crate::approvals::approve;
+use crate::approvals::background::WithBackground;
 use crate::connection::client_errors::{Explain as _, Explained as _};
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
@@ -288,7 +290,10 @@ async fn find(node: &Node, digits: &str) -> Result<Ballot, Failure> {
 /// Shows a ballot, after checking its motion and text against its id.
 async fn show(session: &mut Session<'_>, node: &Node, ballot: &Ballot) -> Result<(), Failure> {
     let tabled = ballot.tabled(node).explained()?;
-    session.output.show(ballot, |style| show::page(style, ballot, &tabled))?;
+    let decided = if ballot.is_open() { case_of_motion(tabled.motion()) } else { Vec::new() };
+    let background = Background::of_case(node, decided).await.map_err(|error| call_context(ballot).refused(error))?;
+    let view = WithBackground { decision: ballot, background: background.as_ref() };
+    session.output.show(&view, |style| show::page(style, ballot, &tabled, view.background))?;
     crate::list::merger::show_entries(session, node, ballot.is_open().then(|| tabled.motion())).await?;
     if ballot.is_open() {
         amendment::show(session, node, &tabled).await?;

@@ -2,9 +2,13 @@
 //! entry's proposer answers it.
 
 use clap::{Subcommand, ValueEnum};
-use comity_client::answer::{DelistingAnswer, DelistingRequest, DelistingState, NewDelistingRequest, PendingDelivery};
+use comity_client::answer::{
+    Background, DelistingAnswer, DelistingRequest, DelistingState, NewDelistingRequest, PendingDelivery,
+};
 use comity_client::wire::text_or_empty;
+use comity_client::{CallError, Node};
 use comity_core::RecordId;
+use comity_core::list::CaseId;
 use comity_core::list::EntryId;
 use comity_core::messages::reason::Reason;
 use comity_core::values::edtf::PartialDate;
@@ -14,6 +18,7 @@ use jiff::civil::Date;
 use serde::Serialize;
 
 use crate::approvals::approve;
+use crate::approvals::background;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 use crate::input::selection::Selection;
@@ -108,7 +113,12 @@ pub(crate) async fn run(command: DelistingCommand, session: &mut Session<'_>) ->
         }
         DelistingCommand::Refuse { request, reason } => {
             let asked = CallContext::about(format!("request {request}"), "comity delisting list");
-            DelistingRequest::refuse(&node, request, reason).await.map_err(|error| asked.refused(error))?
+            let answer =
+                DelistingRequest::refuse(&node, request, reason).await.map_err(|error| asked.refused(error))?;
+            if answer.pending.is_none() {
+                background::note(session, background_of(&node, request).await);
+            }
+            answer
         }
     };
     let Some(PendingDelivery { to, approval }) = pending else {
@@ -118,6 +128,12 @@ pub(crate) async fn run(command: DelistingCommand, session: &mut Session<'_>) ->
     };
     warn_if_hidden_from(session, &node, id, to).await;
     approve::report_pending(session, &node, approval, |_| false).await
+}
+
+/// For a refusal that stays in the ministry, and so has no approval.
+async fn background_of(node: &Node, request: RecordId) -> Result<Option<Background>, CallError> {
+    let requests = DelistingRequest::all(node).await?.into_iter();
+    Background::of_case(node, requests.filter(|it| it.id == request).map(|it| CaseId::Entry(it.entry)).collect()).await
 }
 
 /// Refuses a year or a month.

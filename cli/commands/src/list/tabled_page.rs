@@ -17,6 +17,10 @@ pub(crate) fn show(page: &mut Page, tabled: &TabledCommand) {
 pub(crate) fn show_rest(page: &mut Page, tabled: &TabledCommand) {
     show_keys(page, tabled.motion());
     match tabled.text() {
+        TabledText::Missing if matches!(tabled.motion(), Motion::Delist { .. }) => {
+            page.heading("Statement");
+            page.prose("The reasons given for this motion were erased, or have not arrived.");
+        }
         TabledText::Missing => {
             page.heading("Text");
             page.prose("The text is missing: it was erased, or has not arrived.");

@@ -13,8 +13,6 @@ use super::view::title;
 
 /// Each proposal takes several calls, and nobody reads the evidence of more of them in a terminal.
 const PROPOSALS_MAX: usize = 20;
-/// How many records one call previews, each for up to 40 partners.
-const PREVIEWED_MAX: usize = 200;
 
 /// The lines that name what stays behind, and the command that shares it on the same terms.
 pub(super) async fn notes(node: &Node, named: &[Record], request: &ShareRequest) -> Result<Vec<String>, CallError> {
@@ -35,11 +33,15 @@ pub(super) async fn notes(node: &Node, named: &[Record], request: &ShareRequest)
         return Ok(Vec::new());
     }
 
-    let first_shares = first_shares(node, left.values(), request).await?;
+    let mut first_shares = BTreeSet::new();
+    for preview in ShareRequest::for_previews(left.values(), &request.parties, request.until) {
+        first_shares.extend(preview.first_shares(node).await?);
+    }
     let mut lines = vec!["these stay behind, as far as you are cleared:".to_owned()];
     let mut by_parties = BTreeMap::<Vec<MemberId>, Vec<RecordId>>::new();
     for record in left.values() {
-        let (allowed, forbidden) = lacking_parties(record, request);
+        let lacking = request.parties.iter().copied().filter(|party| !record.shared_with.contains(party));
+        let (allowed, forbidden) = record.named_and_others(&lacking.collect::<Vec<_>>());
         // INVARIANT: a printed command never undoes what two people have decided, such as a taking back or an end.
         let (new, decided): (Vec<MemberId>, Vec<MemberId>) =
             allowed.into_iter().partition(|party| first_shares.contains(&(record.id, *party)));
@@ -63,39 +65,9 @@ pub(super) async fn notes(node: &Node, named: &[Record], request: &ShareRequest)
     Ok(lines)
 }
 
-/// The parties of the request that do not get a record: those that its marking names, and the others.
-fn lacking_parties(record: &Record, request: &ShareRequest) -> (Vec<MemberId>, Vec<MemberId>) {
-    let releasable_to = record.marking().map(|marking| marking.releasable_to).unwrap_or_default();
-    let lacking = request.parties.iter().filter(|party| !record.shared_with.contains(party));
-    lacking.partition(|party| releasable_to.contains(party))
-}
-
-async fn first_shares(
-    node: &Node,
-    records: impl Iterator<Item = &Record>,
-    request: &ShareRequest,
-) -> Result<BTreeSet<(RecordId, MemberId)>, CallError> {
-    // The node previews a share only if every marking names every party.
-    let mut by_parties = BTreeMap::<Vec<MemberId>, Vec<_>>::new();
-    for record in records {
-        by_parties.entry(lacking_parties(record, request).0).or_default().push((record.id, None));
-    }
-    let mut found = BTreeSet::new();
-    for (parties, records) in by_parties.into_iter().filter(|(parties, _)| !parties.is_empty()) {
-        for records in records.chunks(PREVIEWED_MAX) {
-            let share = ShareRequest { records: records.to_vec(), parties: parties.clone(), until: request.until };
-            found.extend(share.first_shares(node).await?);
-        }
-    }
-    Ok(found)
-}
-
 /// The evidence and incidents that can be shared, on a proposal and on the entry that it created or amends.
 async fn own_records_of_case(node: &Node, proposal: &Record) -> Result<Vec<Record>, CallError> {
-    let entry = match ProposalStatus::of(node, proposal).await? {
-        ProposalStatus::Adopted { entry, .. } | ProposalStatus::Tabled { amends: Some(entry), .. } => Some(entry),
-        _ => proposal.amends.clone(),
-    };
+    let entry = ProposalStatus::entry_of(node, proposal).await?;
     let mut found = Vec::new();
     for about in entry.map(LinkTarget::Entry).into_iter().chain([LinkTarget::Record(proposal.id)]) {
         for kind in [RecordKind::Evidence, RecordKind::Incident] {

@@ -1,9 +1,10 @@
 //! `comity opinion`: this member's opinions on partners' proposals, and partners' opinions on this member's.
 
 use clap::Subcommand;
-use comity_client::answer::Record;
+use clap::builder::NonEmptyStringValueParser;
+use comity_client::answer::{Record, ShareRequest};
 use comity_core::records::document::{LinkTarget, Stance};
-use comity_core::{RecordId, RecordKind};
+use comity_core::{MemberId, RecordId, RecordKind};
 use comity_offline::failure::Failure;
 
 use super::{ListOptions, call_context};
@@ -31,6 +32,22 @@ pub(crate) enum OpinionCommand {
         #[arg(short, long, value_name = "TEXT")]
         message: Option<String>,
     },
+    /// Reply to partners' questions on a proposal of this member; another person must approve
+    ///
+    /// A reply counts for all earlier questions of those who get it. It has the same marking as the proposal.
+    #[command(
+        after_long_help = "Examples:\n  comity opinion reply FR-P-8K3M9QXT2V4N6R7W --to DE -m 'On two witnesses.'"
+    )]
+    Reply {
+        /// The proposal
+        about: RecordId,
+        /// The partners that get the reply
+        #[arg(long, required = true, value_delimiter = ',', value_name = "PARTY")]
+        to: Vec<MemberId>,
+        /// The reply
+        #[arg(short, long, value_name = "TEXT", value_parser = NonEmptyStringValueParser::new())]
+        message: String,
+    },
     /// Show an opinion, a delisting request, or the refusal of one
     Show {
         /// The opinion
@@ -38,7 +55,7 @@ pub(crate) enum OpinionCommand {
     },
     /// List opinions that this member gave and received, with requests for delisting or assistance and the replies, newest first
     List {
-        /// Only those on this proposal
+        /// Only those on this proposal, in the order that its partners see, too, and with the open questions
         #[arg(long, value_name = "PROPOSAL")]
         on: Option<RecordId>,
         #[command(flatten)]
@@ -66,8 +83,24 @@ pub(crate) async fn run(command: OpinionCommand, session: &mut Session<'_>) -> R
             }
             approve::report_pending(session, &node, approval, |_| false).await
         }
+        OpinionCommand::Reply { about, to, message } => reply(session, about, to, &message).await,
         OpinionCommand::Show { id } => super::show(session, KIND, id).await,
         OpinionCommand::List { on, options } => super::list(session, KIND, on.map(LinkTarget::Record), &options).await,
         OpinionCommand::Withdraw { id, yes } => super::withdraw(session, KIND, id, yes).await,
     }
+}
+
+async fn reply(session: &mut Session<'_>, about: RecordId, to: Vec<MemberId>, text: &str) -> Result<(), Failure> {
+    super::ensure_kind(RecordKind::Proposal, about)?;
+    let node = session.node().await?;
+    let refused = |error| call_context(about).refused(error);
+    let Ok(proposal) = Record::get(&node, about).await.map_err(refused)?.own_proposal() else {
+        let failure = Failure::usage(format!("{about} is a partner's proposal, and only its originator replies"));
+        return Err(failure.next("comity opinion give --help"));
+    };
+    let reply = Record::create_reply(&node, about, &proposal, &to, text).await.map_err(refused)?;
+    let request = ShareRequest::one(reply.id, Some(reply.etag), to);
+    super::warn_of_hidden_records(session, &request.preview(&node).await.map_err(refused)?);
+    let approval = request.send(&node).await.map_err(refused)?;
+    approve::report_pending(session, &node, approval, |_| false).await
 }

@@ -34,7 +34,7 @@ impl<'a> RecordView<'a> {
 pub(super) fn page(style: &Style, view: &Record, status: Option<&ProposalStatus>) -> String {
     let mut page = Page::new(style);
     page.heading(&format!("{}  {}", view.id, view.banner));
-    page.field("title", title(&view.title));
+    page.field("title", title_of(view));
     page.field("originator", view.originator.as_str());
     page.fields("status", status.map(|status| status_text(view.state, status)));
     let set = view.struck_from.as_ref().map_or("a set", |set| set.as_str());
@@ -42,7 +42,8 @@ pub(super) fn page(style: &Style, view: &Record, status: Option<&ProposalStatus>
     page.field("version", view.etag.to_string());
     page.field("about", text_or_empty(view.about));
     page.field("author", &view.author);
-    page.field("created", time_argument::local(view.create_time));
+    page.field("created", time_argument::local(view.create_time.filter(|_| view.first_receive_time.is_none())));
+    page.field("first received", time_argument::local(view.first_receive_time));
     page.field("changed", time_argument::local(view.update_time));
     page.fields("shared with", view.all_shares.iter().map(share_text));
     page.fields("held by", holders::lines(view));
@@ -96,6 +97,14 @@ pub(super) fn status_text(state: RecordState, status: &ProposalStatus) -> String
         ProposalStatus::Unknown => "unknown".to_owned(),
     };
     if state == RecordState::Received { format!("received, {text}") } else { text }
+}
+
+/// A record's title. A reply is called so, although its document has the stance `support`.
+pub(super) fn title_of(record: &Record) -> String {
+    match record.about.filter(|_| record.is_reply()) {
+        Some(proposal) => format!("reply on {proposal}"),
+        None => title(&record.title),
+    }
 }
 
 /// A record's title in words.

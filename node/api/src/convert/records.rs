@@ -1,8 +1,8 @@
 //! Records, onward releases and recalls.
 
 use comity_app::{
-    DelistingState, DelistingView, HeldRecord, OnwardState, OnwardView, Origin, OwnFacts, RecallView, RecordStanding,
-    ShownRecord,
+    Conversation, DelistingState, DelistingView, HeldRecord, OnwardState, OnwardView, Origin, OwnFacts, RecallView,
+    RecordStanding, ShownRecord,
 };
 use comity_core::audit::access::AccessedResource;
 use comity_core::records::document::Purpose;
@@ -140,6 +140,20 @@ pub(crate) fn record_because(shown: ShownRecord, because: Vec<String>, scope: &A
     }
 }
 
+/// Adds a record's place in the conversation on its proposal.
+pub(crate) fn message(shown: ShownRecord, conversation: &Conversation, scope: &AccessScope) -> v1::Record {
+    let messages = conversation.messages.iter().map(|(message, _)| message).filter(|it| it.record == shown.id);
+    let deliveries = messages.map(|message| v1::MessageDelivery {
+        partner: message.partner.to_string(),
+        send_time: message.sent.and_then(time),
+    });
+    v1::Record {
+        deliveries: deliveries.collect(),
+        is_open_question: conversation.open_questions.contains(&shown.id),
+        ..record(shown, scope)
+    }
+}
+
 /// A share that a restore has lost is shown as a paused one, because its party gets nothing new either.
 fn shares(record: &OwnFacts) -> Vec<v1::Share> {
     let stored = record.shares.iter().map(|(party, terms)| share(*party, terms, record));
@@ -226,6 +240,8 @@ pub(crate) fn delisting_request(view: DelistingView) -> v1::DelistingRequest {
         ballot: view.ballot.map(|ballot| ballot.to_string()).unwrap_or_default(),
         because,
         has_left_list: view.has_left_list,
+        create_time: time(view.created),
+        refuse_time: view.refused.and_then(time),
         banner: view.marking.to_string(),
     }
 }

@@ -1,6 +1,7 @@
 //! Random sequences of all that can happen to a share, on three nodes in this process. After each step, what partners
 //! hold, what the originator is told and what the last preview promised must agree with a model of the manual.
 
+mod conversation;
 mod model;
 mod nodes;
 mod people;

@@ -1,15 +1,16 @@
 //! `CaseService`.
 
-use comity_app::{NewsFilter, NewsLine};
-use comity_core::Cause;
+use comity_app::{Background, BackgroundItem, NewsFilter, NewsLine};
 use comity_core::audit::access::{AccessedResource, NOTHING_SHOWN};
 use comity_core::list::CaseId;
 use comity_core::messages::news::NewsKind;
+use comity_core::sharing::view::ViewName;
 use comity_core::values::code::{Code as _, RawCode};
+use comity_core::{Cause, FieldProblem};
 use comity_proto::v1;
 use tonic::{Request, Response, Status};
 
-use crate::caller::context;
+use crate::caller::{AccessScope, context};
 use crate::paging::PAGE_MAX;
 use crate::services::service::service;
 use crate::{convert, status};
@@ -17,6 +18,10 @@ use crate::{convert, status};
 service!(Cases);
 
 const LINES_DEFAULT: usize = 50;
+/// With [`ITEMS_MAX`], as many records as one leaf can name.
+const CASES_MAX: usize = 20;
+const ITEMS_MAX: usize = 50;
+const IDS_MAX: usize = 3;
 
 #[tonic::async_trait]
 impl v1::case_service_server::CaseService for Cases {
@@ -38,6 +43,21 @@ impl v1::case_service_server::CaseService for Cases {
         Ok(Response::new(v1::Case { entry, ballots, proposals }))
     }
 
+    async fn get_backgrounds(
+        &self,
+        request: Request<v1::GetBackgroundsRequest>,
+    ) -> Result<Response<v1::GetBackgroundsResponse>, Status> {
+        let (caller, scope) = context(&request)?;
+        let cases = request.into_inner().cases;
+        if cases.len() > CASES_MAX {
+            return Err(status::field("cases", FieldProblem::TooMany { max: CASES_MAX }));
+        }
+        let decisions: Vec<_> = cases.iter().enumerate().map(case_ids).collect::<Result<_, _>>()?;
+        let found = self.node.ballots.cautions.backgrounds(&caller.peer.id, &decisions).await.map_err(status::of)?;
+        let backgrounds = found.into_iter().map(|found| background(found, &scope)).collect();
+        Ok(Response::new(v1::GetBackgroundsResponse { backgrounds }))
+    }
+
     async fn get_news(&self, request: Request<v1::GetNewsRequest>) -> Result<Response<v1::GetNewsResponse>, Status> {
         let (caller, scope) = context(&request)?;
         let v1::GetNewsRequest { limit, kind, member } = request.into_inner();
@@ -57,6 +77,32 @@ impl v1::case_service_server::CaseService for Cases {
     }
 }
 
+fn case_ids((i, case): (usize, &v1::DecidedCase)) -> Result<Vec<CaseId>, Status> {
+    let field = format!("cases[{i}].ids");
+    if case.ids.len() > IDS_MAX {
+        return Err(status::field(&field, FieldProblem::TooMany { max: IDS_MAX }));
+    }
+    case.ids.iter().map(|id| convert::parse(&field, id)).collect()
+}
+
+/// INVARIANT: each title in it is logged.
+fn background(mut found: Background, scope: &AccessScope) -> v1::Background {
+    let omitted = u32::try_from(found.shorten(ITEMS_MAX)).unwrap_or(u32::MAX);
+    let item = |item: BackgroundItem| {
+        let view = if item.title.is_some() { "title" } else { ViewName::Discover.as_str() };
+        scope.touch(AccessedResource::record(item.record, Some(item.version)).by(view));
+        v1::BackgroundItem {
+            record: item.record.to_string(),
+            kind: item.kind.to_string(),
+            title: item.title.as_ref().map(ToString::to_string).unwrap_or_default(),
+            title_code: item.title.as_ref().map(convert::code),
+            banner: item.marking.to_string(),
+            time: convert::time(item.time),
+        }
+    };
+    v1::Background { items: found.items.into_iter().map(item).collect(), omitted }
+}
+
 fn news_line(NewsLine { event, count, subject }: NewsLine) -> v1::NewsLine {
     v1::NewsLine {
         kind: Some(convert::code(&event.kind)),
@@ -68,5 +114,6 @@ fn news_line(NewsLine { event, count, subject }: NewsLine) -> v1::NewsLine {
         ballot: event.ballot.map(|(id, _)| id.to_string()).unwrap_or_default(),
         ballot_kind: event.ballot.map(|(_, kind)| kind.to_owned()).unwrap_or_default(),
         subject,
+        first_receive_time: event.first_received.and_then(convert::time),
     }
 }

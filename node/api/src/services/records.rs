@@ -5,7 +5,9 @@ mod feed;
 
 use std::sync::Arc;
 
-use comity_app::{ApprovalRequest, Author, IfShared, Node, Origin, RecordFilter, ShownRecord, Withdrawal};
+use comity_app::{
+    ApprovalRequest, Author, Conversation, IfShared, Node, Origin, RecordFilter, ShownRecord, Withdrawal,
+};
 use comity_core::audit::access::AccessedResource;
 use comity_core::list::EntryId;
 use comity_core::records::conditions::ConditionChange;
@@ -245,7 +247,9 @@ impl v1::record_service_server::RecordService for Records {
             grants = grants_of(&self.node, &caller.peer.id, id, &scope).await?;
         }
         let cleared = format!("clearance:{}", self.node.policies.cleared_to(&caller.peer.id));
+        let first_received = self.node.records.visibility.first_received(&caller.peer.id, id).await;
         Ok(Response::new(v1::Record {
+            first_receive_time: first_received.map_err(status::of)?.and_then(convert::time),
             was_released: self.node.records.reader.was_released(&view).await.map_err(status::of)?,
             amends,
             cautions,
@@ -282,7 +286,13 @@ impl v1::record_service_server::RecordService for Records {
         };
         let page = self.node.records.reader.records(&caller.peer.id, &filter, &request.page_token, size).await;
         let page = page.map_err(status::of)?;
-        let records = page.records.into_iter().map(|record| convert::record(record, &scope)).collect();
+        let conversation = match (filter.kind, filter.about) {
+            (Some(RecordKind::Opinion), Some(LinkTarget::Record(proposal))) => {
+                self.node.records.reader.conversation(&caller.peer.id, proposal).await.map_err(status::of)?
+            }
+            _ => Conversation::default(),
+        };
+        let records = page.records.into_iter().map(|record| convert::message(record, &conversation, &scope)).collect();
         Ok(Response::new(v1::ListRecordsResponse { records, next_page_token: page.next }))
     }
 

@@ -80,6 +80,13 @@ impl v1::task_service_server::TaskService for Tasks {
             return Err(status::field("ids", FieldProblem::none_or_too_many(ids.len(), IDS_MAX)));
         }
         let id = |text: &String| match tick {
+            _ if tick.covers_what_was_shown()
+                && let Some((record, shown)) = text.split_once('/')
+                && shown.len() == 6
+                && shown.bytes().all(|byte| byte.is_ascii_hexdigit()) =>
+            {
+                convert::parse("ids", record).map(|id: RecordId| format!("{id}/{}", shown.to_ascii_uppercase()))
+            }
             Tick::MeasureKept => convert::parse("ids", text).map(|id: EntryId| id.to_string()),
             Tick::AuthorityTold => match text.split_once('/') {
                 Some((id, key)) if key.len() == 10 && key.bytes().all(|byte| byte.is_ascii_hexdigit()) => {
@@ -93,6 +100,12 @@ impl v1::task_service_server::TaskService for Tasks {
                 let record: RecordId = convert::parse("ids", record)?;
                 convert::parse("ids", party).map(|party: MemberId| format!("{record}/{party}"))
             }
+            Tick::ChangeNoted => {
+                let expected = FieldProblem::invalid("expected an entry and a number, such as CW-2026-0001/17");
+                let (entry, number) = text.split_once('/').ok_or_else(|| status::field("ids", expected))?;
+                let entry: EntryId = convert::parse("ids", entry)?;
+                convert::parse("ids", number).map(|number: u64| format!("{entry}/{number}"))
+            }
             Tick::LateRequestKept => convert::parse("ids", text).map(|id: ApprovalId| id.to_string()),
             Tick::RecordsKept => convert::parse("ids", text).map(|party: MemberId| party.to_string()),
             Tick::PrintoutsDestroyed
@@ -100,6 +113,8 @@ impl v1::task_service_server::TaskService for Tasks {
             | Tick::CourtTold
             | Tick::LeftPaused
             | Tick::ShareKept
+            | Tick::NoReplyNeeded
+            | Tick::EvidenceRead
             | Tick::NotErased => convert::parse("ids", text).map(|id: RecordId| id.to_string()),
         };
         let ids: BTreeSet<String> = ids.iter().map(id).collect::<Result<_, _>>()?;
@@ -121,8 +136,10 @@ fn task(view: TaskView, scope: &AccessScope) -> v1::Task {
         word: view.kind.word(),
         summary: view.kind.to_string(),
         about: view.about,
+        tick_id: view.tick_id,
         count: u32::try_from(view.count).unwrap_or(u32::MAX),
         names: view.names,
+        has_all_names: view.has_all_names,
         due_time,
         due_day,
         banner: view.marking.map(|marking| marking.to_string()).unwrap_or_default(),

@@ -1,5 +1,6 @@
 //! Describes an action in separate fields, so that a client can show it in any language.
 
+use comity_core::RecordId;
 use comity_core::approvals::action::{Act, Action};
 use comity_core::list::entry_of_proposal;
 use comity_core::records::document::{Document, Purpose};
@@ -41,9 +42,8 @@ impl Approvals {
             }
             match &document {
                 Document::Request(request) => act.intended_use = Purpose::from_text(&request.purpose).intended_use,
-                Document::DelistingRefusal(refusal) => {
-                    act.entry = list.read(|list| entry_of_proposal(list, refusal.about).cloned());
-                }
+                Document::DelistingRequest(request) => self.name_entry(&mut act, request.about).await?,
+                Document::DelistingRefusal(refusal) => self.name_entry(&mut act, refusal.about).await?,
                 _ => {}
             }
         }
@@ -51,6 +51,22 @@ impl Approvals {
             (act.subject, act.title) = (String::new(), None);
         }
         Ok(act)
+    }
+
+    /// A request for delisting and its refusal are about the subject of an entry, which their titles do not name.
+    async fn name_entry(&self, act: &mut Act, proposal: RecordId) -> Result<(), AppError> {
+        let found = self.agreed_list.consensus().read(|list| {
+            let entry = list.entry(entry_of_proposal(list, proposal)?)?;
+            // INVARIANT: an annulled entry has no name, even before its text is erased.
+            Some((entry.id.clone(), (!list.is_annulled(&entry.id)).then_some(entry.public_part)))
+        });
+        let (entry, text) = found.unzip();
+        act.entry = entry;
+        act.subject = match text.flatten() {
+            Some(text) => self.subject_of_text(text).await?,
+            None => String::new(),
+        };
+        Ok(())
     }
 
     async fn subject_of_text(&self, digest: Hex32) -> Result<String, AppError> {

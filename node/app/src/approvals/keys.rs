@@ -19,6 +19,9 @@ pub enum RequestKey {
     Objection(BallotId),
     /// This proposal is tabled.
     Tabling(RecordId),
+    /// A motion of this kind on this entry is tabled. An annulment must not wait for another delisting.
+    #[allow(missing_docs, reason = "a name that says everything needs no comment")]
+    Motion { entry: EntryId, kind: &'static str, annuls: bool },
     /// This record is corrected.
     Correction(RecordId),
     /// A request for delisting on this entry is sent.
@@ -34,8 +37,12 @@ impl RequestKey {
             CommandAction::Vote { ballot, .. } => Some(Self::Vote(*ballot)),
             CommandAction::Hold { ballot, .. } => Some(Self::Hold(*ballot)),
             CommandAction::Object { ballot, .. } => Some(Self::Objection(*ballot)),
-            CommandAction::Motion { .. }
-            | CommandAction::Withdraw { .. }
+            CommandAction::Motion { motion, .. } => Some(Self::Motion {
+                entry: motion.entry()?.clone(),
+                kind: motion.shown_kind(),
+                annuls: motion.annuls(),
+            }),
+            CommandAction::Withdraw { .. }
             | CommandAction::ExtendHold { .. }
             | CommandAction::LiftHold { .. }
             | CommandAction::AttachMeasure { .. }

@@ -95,7 +95,8 @@ impl Approvals {
                 let (conditions, markings) = self.records.notes.conditions_of(person, transfer).await?;
                 let (terms, of_terms) = self.records.cautions.replaced_terms(person, transfer).await?;
                 warnings.markings.extend(markings.into_iter().chain(of_terms));
-                warnings.cautions = [conditions, terms, warnings.cautions].concat();
+                let of_messages = self.cautions_of_messages(person, transfer).await?;
+                warnings.cautions = [conditions, terms, warnings.cautions, of_messages].concat();
             }
             let (more, markings) = match &action {
                 Action::Policy(action) => self.records.notes.conditions_of_policy(person, action).await?,

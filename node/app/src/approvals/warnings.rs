@@ -2,15 +2,19 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::MemberId;
 use comity_core::approvals::action::{Action, CommandAction};
+use comity_core::approvals::approval::CautionCode;
 use comity_core::approvals::transfer::Transfer;
-use comity_core::list::{Choice, Motion};
+use comity_core::list::{CaseId, Choice, Motion};
+use comity_core::records::conversation::MessageRole;
+use comity_core::records::document::ReadBody;
 use comity_core::records::proposal::PublicPart;
 use comity_core::subjects::subject::Link;
+use comity_core::{MemberId, SpiffeId};
 
 use crate::approvals::Approvals;
 use crate::approvals::view::ApprovalWarnings;
+use crate::ballots::cautions::background::Background;
 use crate::ballots::planning::batch_items::ROWS_PER_STEP;
 use crate::ballots::proposals::proposal_of;
 use crate::error::{AppError, InternalError};
@@ -35,6 +39,26 @@ impl Approvals {
                 Ok(ApprovalWarnings { lose_earlier, ..ApprovalWarnings::default() })
             }
         }
+    }
+
+    /// What has come that the replies and the refusals to delist among some shared records do not consider.
+    pub(super) async fn cautions_of_messages(
+        &self,
+        person: &SpiffeId,
+        transfer: &Transfer,
+    ) -> Result<Vec<CautionCode>, AppError> {
+        let mut askers = BTreeSet::new();
+        let mut refused = Vec::new();
+        for (id, message) in self.messages_among(person, transfer.shared()).await? {
+            if let ReadBody::DelistingRefusal(refusal) = &message {
+                refused.push(vec![CaseId::Proposal(refusal.about)]);
+            } else if MessageRole::of(id, &message) == MessageRole::Reply {
+                askers.extend(self.records.reader.askers_since(person, id, transfer.receivers()).await?);
+            }
+        }
+        let backgrounds = self.ballots.cautions.backgrounds(person, &refused).await?;
+        let since = (!askers.is_empty()).then(|| CautionCode::QuestionSince { askers: askers.into_iter().collect() });
+        Ok(backgrounds.iter().flat_map(Background::cautions).chain(since).collect())
     }
 
     /// The parties that would lose a record earlier than now, because new terms replace those that they have.

@@ -1,5 +1,6 @@
 //! What approvers and voters are warned of, and what their decision would lead to.
 
+pub(crate) mod background;
 mod batch_cautions;
 pub(crate) mod consequences;
 pub(crate) mod entry_cautions;
@@ -17,6 +18,7 @@ use crate::delistings::Delistings;
 use crate::members::Members;
 use crate::records::cautions::RecordCautions;
 use crate::records::notes::RecordNotes;
+use crate::records::reading::RecordReader;
 use crate::records::visibility::RecordVisibility;
 use crate::service::app_service;
 
@@ -34,6 +36,7 @@ pub struct Fields {
     pub(super) delistings: Delistings,
     pub(super) record_visibility: RecordVisibility,
     pub(super) record_notes: RecordNotes,
+    pub(super) record_reader: RecordReader,
     pub(super) record_cautions: RecordCautions,
     pub(super) reader: BallotReader,
     pub(super) planner: BallotPlanner,

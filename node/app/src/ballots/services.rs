@@ -99,6 +99,7 @@ impl BallotServices {
             delistings: delistings.clone(),
             record_visibility: records.visibility.clone(),
             record_notes: records.notes.clone(),
+            record_reader: records.reader.clone(),
             record_cautions: records.cautions.clone(),
             reader: reader.clone(),
             planner: planner.clone(),

@@ -168,6 +168,7 @@ fn view_of(
         ballot: ballot.map(|ballot| ballot.id),
         has_left_list: !present.is_listed(),
         undelivered,
+        created: message.at,
         refused: refusal.map(|record| record.at),
         refusal: refusal.map(|record| record.id),
     })

@@ -156,7 +156,8 @@ impl Exchange {
             let path = tree.prove_inclusion(statement.count, leaf).unwrap_or_default();
             received.push(ReceivedItem { sealed, item, leaf_index: leaf, path, is_refused });
         }
-        let page = ReceivedPage { from, envelope: page, items: received, cursor: next_cursor, at: now };
+        let released_at = statement.released_at;
+        let page = ReceivedPage { from, envelope: page, items: received, cursor: next_cursor, released_at, at: now };
         Ok(VerifiedPage { page, touched, statement })
     }
 

@@ -16,8 +16,9 @@ use comity_core::sharing::release::{Party, PartyStatus, ReleaseLevel};
 use comity_core::sharing::view::{Change, PageItem, PageStatement, SealedItem, Views, sign_page};
 use comity_core::signatures::merkle;
 use comity_core::values::canonical::Hex32;
-use comity_core::{MemberId, RecordId};
+use comity_core::{MemberId, RecordId, RecordKind};
 use comity_policy::Delivery;
+use comity_store::records::message_times::CarriedMessage;
 use comity_store::sharing::outbox::{DeliveryCandidate, ReleaseDecision, ReleasedChange};
 
 use crate::boxed::boxed;
@@ -271,6 +272,9 @@ impl Exchange {
         let (mut bytes, mut record_bytes) = (0, 0);
         let first_number = released.first().map_or(0, |r| r.row.number);
         let mut last_number = first_number;
+        let mut messages = Vec::new();
+        // A retraction counts, too: it can take the number of a message that was lost on its way.
+        let mut has_message = false;
         let salts = fresh::salts(released.len())?;
         for (ReleasedRow { row, candidate, decision }, salt) in released.into_iter().zip(salts) {
             let (change, access) = match (row.change, candidate) {
@@ -285,7 +289,10 @@ impl Exchange {
                 }
                 (_, _) => (Change::Retract, retracted(row.record, decision.because)),
             };
-            let sealed = SealedItem::new(&PageItem { number: row.number, record: row.record, change }, salt);
+            let item = PageItem { number: row.number, record: row.record, change };
+            has_message |= item.record.kind() == RecordKind::Opinion;
+            messages.extend(access.version.and_then(|version| CarriedMessage::of(&item, version)));
+            let sealed = SealedItem::new(&item, salt);
             bytes += sealed.bytes.len();
             record_bytes += size_in_record(&access);
             items.push(sealed);
@@ -304,6 +311,11 @@ impl Exchange {
             root: merkle::root_of(items.iter().map(SealedItem::leaf)),
             released_at: comity_system::now(),
         };
+        if has_message {
+            let times = self.store.message_times();
+            let noted = times.note_sent(partner, first_number, messages, statement.released_at).await;
+            noted.map_err(InternalError::Store)?;
+        }
         let envelope = sign_page(&statement, &self.members.keys().node).to_bytes();
         let given = self.store.outbox().released_at(partner, last_number).await.map_err(InternalError::Store)?;
         let next_cursor = self.cursors.seal(partner, last_number, given);

@@ -189,6 +189,14 @@ impl RecordView {
         }
     }
 
+    /// When its present version was written or received.
+    pub(crate) fn time(&self) -> Timestamp {
+        match self {
+            Self::Own(own) => own.row.written,
+            Self::Received(copy) => copy.received,
+        }
+    }
+
     pub(crate) fn marking(&self) -> &Marking {
         match self {
             Self::Own(own) => own.row.document.marking(),
@@ -229,7 +237,7 @@ impl RecordView {
     }
 
     /// The kind of its document's newest form.
-    fn upgraded_kind(&self) -> RecordKind {
+    pub(crate) fn upgraded_kind(&self) -> RecordKind {
         match self {
             Self::Own(own) => own.row.document.clone().upgraded().kind(),
             Self::Received(copy) => copy.body.clone().map_or(copy.record.kind(), |body| body.upgraded().kind()),

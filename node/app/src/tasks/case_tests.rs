@@ -86,6 +86,8 @@ async fn a_case_gets_no_all_clear_while_a_task_is_about_evidence_whose_links_are
 
     let recalled = recall(evidence, 1).await;
     assert_eq!(incomplete().await, [Incomplete::CaseUnknown]);
+    let newer_case = TaskFilter { case: Some(CaseId::Proposal(node.draft().await.id)), ..TaskFilter::default() };
+    assert_eq!(node.tasks.list(&operator(), &newer_case, None, 100).await.unwrap().incomplete, []);
 
     node.tasks.tick(&operator(), Tick::PrintoutsDestroyed, [recalled.to_string()].into(), false).await.unwrap();
     assert_eq!(incomplete().await, []);

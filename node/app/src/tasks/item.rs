@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::fmt::Display;
 
 use comity_core::list::{EntryId, ListState};
-use comity_core::messages::task::{Deadline, TaskKind};
+use comity_core::messages::task::{Deadline, TaskKind, Tick};
 use comity_core::values::canonical::Hex32;
 use comity_core::{Marking, RecordId};
 use comity_store::approvals::ticks::StoredTick;
@@ -122,6 +122,15 @@ impl Item {
 
     pub(super) fn notified_with_group(self) -> Self {
         Self { group: self.group.map(|group| Group { is_notified_once: true, ..group }), ..self }
+    }
+
+    /// The id by which it is ticked off. Where it matters, a digest of what it has now follows its own id.
+    pub(super) fn tick_id(&self) -> String {
+        if !self.kind.tick().is_some_and(Tick::covers_what_was_shown) {
+            return self.about.clone();
+        }
+        let digest = Hex32(comity_core::sha256(self.tick_keys.join(" ").as_bytes())).to_string();
+        format!("{}/{:.6}", self.about, digest.to_ascii_uppercase())
     }
 
     /// The records among the ids that it is about.

@@ -7,7 +7,7 @@ use comity_core::messages::task::TaskKind;
 use comity_core::{RecordId, Role, SpiffeId};
 use comity_store::records::RecordState;
 
-use crate::error::AppError;
+use crate::error::{AppError, InternalError};
 use crate::tasks::approvals::Whose;
 use crate::tasks::item::{Item, Name};
 use crate::tasks::services::{TaskQuery, TaskServices};
@@ -44,8 +44,37 @@ impl TaskServices {
         let is_of_case =
             |item: &Item| item.is_about_any(of.about) || item.records().any(|id| concerning.found.contains(&id));
         let (of_case, mut of_unknown_case): (Vec<_>, Vec<_>) = items.into_iter().partition(is_of_case);
-        of_unknown_case.retain(|item| item.records().any(|id| concerning.unreadable.contains(&id)));
+        let unknown = self.not_recalled_before(of.person, case, concerning.unreadable).await?;
+        of_unknown_case.retain(|item| item.records().any(|id| unknown.contains(&id)));
         Ok(SortedItems { of_case, of_unknown_case })
+    }
+
+    /// Leaves out the records that were recalled before a case began, and so cannot have referred to it.
+    async fn not_recalled_before(
+        &self,
+        person: &SpiffeId,
+        case: &BTreeSet<String>,
+        mut records: BTreeSet<RecordId>,
+    ) -> Result<BTreeSet<RecordId>, AppError> {
+        if records.is_empty() {
+            return Ok(records);
+        }
+        let mut beginnings = Vec::new();
+        for id in case.iter().filter_map(|id| id.parse().ok()) {
+            beginnings.extend(match id {
+                CaseId::Proposal(proposal) => self.records.visibility.first_known(person, proposal).await?,
+                CaseId::Ballot(id) => self.agreed_list.consensus().read(|list| Some(list.ballot(&id)?.tabled_at)),
+                CaseId::Entry(_) => None,
+            });
+        }
+        let Some(began) = beginnings.into_iter().min() else { return Ok(records) };
+        for record in records.clone() {
+            let recalls = self.store.received_recalls().list(Some(record), 1).await.map_err(InternalError::Store)?;
+            if recalls.first().is_some_and(|recall| recall.received < began) {
+                records.remove(&record);
+            }
+        }
+        Ok(records)
     }
 
     /// The approvals, amendments and questions of a case that are not among the person's own items.
@@ -61,7 +90,7 @@ impl TaskServices {
         let mut items = self.waiting_approvals(of, Whose::Others).await?;
         items.extend(self.drafted_amendments(of, case).await?);
         if of.person.role() == Role::Approver {
-            items.extend(self.questions(of).await?);
+            items.extend(self.questions(of).await?.into_iter().filter(|item| item.ticked.is_none()));
         }
         items.retain(|item| own.iter().all(|own| own.kind != item.kind || own.about != item.about));
         Ok(self.concerning_case(of, case, items).await?.of_case)

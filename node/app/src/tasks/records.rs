@@ -1,6 +1,6 @@
 //! The tasks of records: partners' requests, questions and recalls, and this member's drafts.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::RecordKind;
 use comity_core::list::Delisting;
@@ -9,7 +9,7 @@ use comity_core::messages::task::{Deadline, TaskKind, Tick};
 use comity_core::records::document::LinkTarget;
 use comity_core::sharing::no_access::NoAccess;
 use comity_core::sharing::recall::Answer;
-use comity_core::{RecordId, Timestamp};
+use comity_core::{MemberId, RecordId, Timestamp};
 use comity_store::recalls::ReceivedRecall;
 use futures::try_join;
 
@@ -21,6 +21,7 @@ use crate::onward::OnwardState;
 use crate::policies::annulled::annulment_of;
 use crate::recalls::answer_statement;
 use crate::records::drafting::unfinished::WantedDrafts;
+use crate::records::view::RecordView;
 use crate::records::visibility::titles::RecordTitle;
 use crate::tasks::item::{Item, Name};
 use crate::tasks::services::{TaskQuery, TaskServices};
@@ -85,20 +86,15 @@ impl TaskServices {
         Ok(items.collect())
     }
 
-    /// Returns one item for each proposal that has unanswered questions.
+    /// Returns one item for each own proposal that has open questions.
     pub(super) async fn questions(&self, of: &TaskQuery<'_>) -> Result<Vec<Item>, AppError> {
-        let questions = self.records.reader.unanswered_questions(of.person).await?;
-        let titles = self.titles(of, questions.iter().map(|question| question.proposal)).await?;
-        let mut items = BTreeMap::<RecordId, Item>::new();
-        for question in questions {
-            let (proposal, asker, received) = (question.proposal, question.id.originator(), question.received);
-            let Some(title) = titles.get(&proposal) else { continue };
-            let new = || titled(Item::new(TaskKind::AnswerQuestion { proposal, asker, received }, proposal), title);
-            let mut item = items.remove(&proposal).unwrap_or_else(new);
-            item.keys.push(format!("record/{}", question.id));
-            items.insert(proposal, item.marked(&question.marking));
-        }
-        Ok(items.into_values().collect())
+        let mut conversations = self.records.reader.conversations_with_questions(of.person).await?;
+        conversations.retain(|proposal, it| proposal.originator() == of.own && !it.open_questions.is_empty());
+        let titles = self.titles(of, conversations.keys().copied()).await?;
+        let items = conversations.iter().filter_map(|(proposal, conversation)| {
+            Some(titled(question_item(*proposal, &conversation.open())?, titles.get(proposal)?))
+        });
+        self.with_ticks(Tick::NoReplyNeeded, of, items.collect()).await
     }
 
     pub(super) async fn drafts(&self, of: &TaskQuery<'_>) -> Result<Vec<Item>, AppError> {
@@ -205,6 +201,24 @@ pub(super) fn asks_for_printouts(recall: &ReceivedRecall, upgraded: Timestamp) -
         Answer::Destroyed => !had_ended(recall.received, upgraded) || !had_ended(answered(), upgraded),
         Answer::CannotComply => answered() >= upgraded,
     }
+}
+
+/// A tick covers the questions that are open at that time. A further one gives the task again.
+fn question_item(proposal: RecordId, questions: &[&RecordView]) -> Option<Item> {
+    let oldest = questions.first()?;
+    let askers: BTreeSet<MemberId> = questions.iter().map(|question| question.id().originator()).collect();
+    let kind = TaskKind::AnswerQuestion {
+        proposal,
+        asker: oldest.id().originator(),
+        received: oldest.time(),
+        askers: askers.into_iter().collect(),
+    };
+    let item = Item {
+        keys: questions.iter().map(|question| format!("record/{}", question.id())).collect(),
+        tick_keys: questions.iter().map(|question| format!("{}/{}", question.id(), question.version())).collect(),
+        ..Item::new(kind, proposal)
+    };
+    Some(questions.iter().fold(item, |item, question| item.marked(question.marking())))
 }
 
 fn titled(item: Item, title: &RecordTitle) -> Item {

@@ -2,7 +2,7 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 use comity_core::audit::access::AccessedResource;
 use comity_core::messages::task::{Deadline, TaskKind};
@@ -28,9 +28,13 @@ pub struct TaskView {
     pub kind: TaskKind,
     /// The id of the first item.
     pub about: String,
+    /// The id by which the first item is ticked off.
+    pub tick_id: String,
     pub count: usize,
     /// Those of the first items, as far as they have one.
     pub names: Vec<String>,
+    /// Whether `names` has those of all items although it is shorter, because several items have one name.
+    pub has_all_names: bool,
     pub due: Option<Deadline>,
     /// It covers all items.
     pub marking: Option<Marking>,
@@ -83,8 +87,24 @@ pub(super) fn page(
     (tasks.into_iter().map(|(_, items)| items).collect(), next)
 }
 
+/// Several gaps or ballots can be about one subject. Returns how many items are left before the repetitions.
+fn put_repeated_names_last(items: &mut Vec<Item>) -> usize {
+    let mut subjects = HashSet::new();
+    let mut public_names = HashSet::new();
+    let is_repeated = |item: &mut Item| match &item.name {
+        Name::Subject(digest) => !subjects.insert(digest.0),
+        Name::Public(name) => !public_names.insert(name.clone()),
+        Name::None | Name::Title(..) | Name::Record(_) | Name::Approval(_) => false,
+    };
+    let repeated: Vec<Item> = items.extract_if(.., is_repeated).collect();
+    let count = items.len();
+    items.extend(repeated);
+    count
+}
+
 impl TaskServices {
     pub(super) async fn views(&self, person: &SpiffeId, mut tasks: Vec<Vec<Item>>) -> Result<Vec<TaskView>, AppError> {
+        let name_counts: Vec<usize> = tasks.iter_mut().map(put_repeated_names_last).collect();
         self.read_titles(person, &mut tasks).await?;
         let named = tasks.iter().flat_map(|items| items.iter().take(NAMED_MAX));
         let digests: Vec<Hex32> =
@@ -94,21 +114,23 @@ impl TaskServices {
             false => self.agreed_list.consensus().public_texts(&digests).await.map_err(InternalError::List)?,
         };
         let mut views = Vec::with_capacity(tasks.len());
-        for items in tasks {
+        for (items, name_count) in tasks.into_iter().zip(name_counts) {
             let Some(first) = items.first() else { continue };
             let markings = items.iter().filter_map(|item| item.marking.clone());
             let mut view = TaskView {
                 kind: first.kind.clone(),
                 about: first.about.clone(),
+                tick_id: first.tick_id(),
                 count: items.iter().map(|item| item.count).sum(),
                 names: Vec::new(),
+                has_all_names: name_count < items.len() && name_count <= NAMED_MAX,
                 due: first.due,
                 marking: markings.reduce(|all, next| all.combine(&next)),
                 approval: None,
                 ticked: first.ticked.clone(),
                 touched: Vec::new(),
             };
-            for Item { about, name, .. } in items.into_iter().take(NAMED_MAX) {
+            for Item { about, name, .. } in items.into_iter().take(name_count.min(NAMED_MAX)) {
                 if !matches!(&name, Name::Title(record, _) if record.to_string() == about) {
                     view.touched.push(AccessedResource::resource(about));
                 }
@@ -164,6 +186,14 @@ mod tests {
 
     fn abouts(tasks: &[Vec<Item>]) -> Vec<String> {
         tasks.iter().map(|items| items.iter().map(|item| item.about.as_str()).collect()).collect()
+    }
+
+    #[test]
+    fn a_subject_is_named_once() {
+        let named = |(about, name): (&str, &str)| item(about, None).named(Name::Public(name.to_owned()));
+        let mut items = Vec::from([("a", "DOE"), ("b", "DOE"), ("c", "ROE")].map(named));
+        assert_eq!(put_repeated_names_last(&mut items), 2);
+        assert_eq!(abouts(&[items]), ["acb"]);
     }
 
     #[test]

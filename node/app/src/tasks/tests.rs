@@ -258,11 +258,16 @@ async fn a_request_for_delisting_follows_a_merger() {
     node.delistings.refuse_delisting(&operator(), request.id, "It stays.".into()).await.unwrap();
 }
 
+fn days_ago(days: i32) -> jiff::civil::Date {
+    let today = comity_system::now().to_jiff().to_zoned_datetime(jiff::tz::TimeZone::UTC).date();
+    today.saturating_sub(jiff::Span::new().days(days))
+}
+
 #[tokio::test]
 async fn a_delisting_is_told_to_its_applicant_and_leaves_an_earlier_refusal_as_it_was() {
     let node = TestNode::with_rules(3).await;
     let entry = listed(&node, "Orlo", None).await;
-    for day in ["2020-01-12", "2020-02-12"].map(|day| day.parse().unwrap()) {
+    for day in [60, 30].map(days_ago) {
         let entry = entry.clone();
         let new = NewDelistingRequest { entry, received: day, due: day, note: String::new(), from: String::new() };
         node.delistings.register_delisting(&operator(), new).await.unwrap();
@@ -284,7 +289,7 @@ async fn an_applicant_hears_of_a_new_entry_also_after_an_annulment() {
     for ground in ["criteria_no_longer_met", "court_annulment"] {
         let node = TestNode::with_rules(3).await;
         let entry = listed(&node, "Orlo", None).await;
-        let day = "2020-01-12".parse().unwrap();
+        let day = days_ago(60);
         let (note, from) = Default::default();
         let new = NewDelistingRequest { entry: entry.clone(), received: day, due: day, note, from };
         node.delistings.register_delisting(&operator(), new).await.unwrap();

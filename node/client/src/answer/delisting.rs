@@ -45,6 +45,12 @@ pub struct DelistingRequest {
     /// Why it was refused.
     #[serde(rename = "because")]
     pub reason: String,
+    /// When this node registered or received it.
+    #[serde(skip)]
+    pub create_time: Option<Timestamp>,
+    /// When this node wrote or received its refusal.
+    #[serde(skip)]
+    pub refuse_time: Option<Timestamp>,
     /// The marking of the request, in one line.
     pub banner: String,
 }
@@ -134,6 +140,8 @@ impl DelistingRequest {
             received: parse("received", &request.received)?,
             due: parse("due", &request.due)?,
             due_time: instant(request.due_time.as_ref()),
+            create_time: instant(request.create_time.as_ref()),
+            refuse_time: instant(request.refuse_time.as_ref()),
             state: request.state().into(),
             has_left_list: request.has_left_list,
             ballot: parse_optional("ballot", &request.ballot)?,

@@ -6,6 +6,7 @@ use comity_core::values::code::Code as _;
 use comity_core::{MemberId, RecordId};
 use comity_proto::v1;
 use jiff::Timestamp;
+use serde::{Serialize, Serializer};
 
 use super::ballot::BallotKind;
 use crate::coded::Coded;
@@ -13,7 +14,7 @@ use crate::connection::Node;
 use crate::refusal::CallError;
 use crate::wire::{instant, parse_optional, text_or_empty};
 
-#[derive(Debug, Clone, Default)]
+#[derive(Debug, Clone, Default, Serialize)]
 pub struct News {
     /// The newest first.
     pub lines: Vec<NewsLine>,
@@ -22,17 +23,21 @@ pub struct News {
 }
 
 /// One event, or the newest of several like ones.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Serialize)]
 pub struct NewsLine {
+    #[serde(serialize_with = "code")]
     pub kind: NewsKind,
     pub count: u32,
     /// The member that sent it or tabled it.
     pub member: Option<MemberId>,
     /// When it happened or, if it has a `ballot`, when that was tabled.
     pub time: Option<Timestamp>,
+    /// For a correction: when the first version came that the reader is cleared for.
+    pub first_receive_time: Option<Timestamp>,
     /// The record that it is about. For a recall: the recall itself.
     pub record: Option<RecordId>,
     pub entry: Option<EntryId>,
+    #[serde(serialize_with = "ballot_id")]
     pub ballot: Option<(BallotId, BallotKind)>,
     /// The primary name of the entry. Empty if it was erased.
     pub subject: String,
@@ -55,6 +60,11 @@ impl News {
 }
 
 impl NewsLine {
+    /// Whether its time is list time, which lags by minutes. People are then shown only the day.
+    pub const fn has_list_time(&self) -> bool {
+        self.ballot.is_some() || matches!(self.kind, NewsKind::Listed | NewsKind::Delisted | NewsKind::Annulled)
+    }
+
     /// `None` for a kind that only a newer node knows.
     fn read(line: v1::NewsLine) -> Result<Option<Self>, CallError> {
         let Some(kind) = Coded::<NewsKind>::read(line.kind, String::new()).code else { return Ok(None) };
@@ -64,10 +74,19 @@ impl NewsLine {
             count: line.count,
             member: parse_optional("member", &line.member)?,
             time: instant(line.time.as_ref()),
+            first_receive_time: instant(line.first_receive_time.as_ref()),
             record: parse_optional("record", &line.record)?,
             entry: parse_optional("entry", &line.entry)?,
             ballot: ballot.map(|id| (id, BallotKind::from_word(&line.ballot_kind))),
             subject: line.subject,
         }))
     }
+}
+
+fn code<S: Serializer>(kind: &NewsKind, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.serialize_str(kind.code())
+}
+
+fn ballot_id<S: Serializer>(ballot: &Option<(BallotId, BallotKind)>, serializer: S) -> Result<S::Ok, S::Error> {
+    ballot.map(|(id, _)| id).serialize(serializer)
 }

@@ -61,6 +61,14 @@ pub enum ProposalStatus {
 }
 
 impl ProposalStatus {
+    /// The entry that a proposal has created, or that it amends or is to amend.
+    pub async fn entry_of(node: &Node, proposal: &Record) -> Result<Option<EntryId>, CallError> {
+        Ok(match Self::of(node, proposal).await? {
+            Self::Adopted { entry, .. } | Self::Tabled { amends: Some(entry), .. } => Some(entry),
+            _ => proposal.amends.clone(),
+        })
+    }
+
     pub async fn of(node: &Node, record: &Record) -> Result<Self, CallError> {
         Ok(Self::of_all(node, std::slice::from_ref(record)).await?.pop().unwrap_or(Self::Unknown))
     }

@@ -1,6 +1,7 @@
 //! A record of this member, or what a partner released of one.
 
 pub(super) mod calls;
+pub(super) mod conversation;
 pub(super) mod drafts;
 pub(super) mod feed;
 pub(super) mod filtered;
@@ -10,6 +11,7 @@ use std::collections::BTreeSet;
 use comity_core::approvals::approval::ApprovalId;
 use comity_core::approvals::approval::CautionCode;
 use comity_core::list::{BallotId, EntryId};
+use comity_core::records::conversation::Message;
 use comity_core::records::document::{Document, IntendedUse, LinkTarget, Purpose, ReadBody, SourcesBody, Title};
 use comity_core::records::proposal::Proposal;
 use comity_core::sharing::no_access::NoAccess;
@@ -68,6 +70,15 @@ pub struct Record {
     pub create_time: Option<Timestamp>,
     /// When it was last changed.
     pub update_time: Option<Timestamp>,
+    /// For a partner's record that was corrected: when the first version came that the reader is cleared for. Not in
+    /// lists.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub first_receive_time: Option<Timestamp>,
+    /// Whether it is a question without a reply. Only when the opinions about one proposal are listed.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_open_question: bool,
+    #[serde(skip)]
+    deliveries: Vec<Message>,
     /// The parties that it is shared with, and that get something of it or still have that.
     pub shared_with: Vec<MemberId>,
     /// Who has an own record, whether or not it is still shared with them.
@@ -174,9 +185,9 @@ impl Record {
         ended.map(|caution| Coded { english: caution.to_string(), code: Some(caution) }).collect()
     }
 
-    /// When it was created or, if the node does not say that, when it was last changed.
+    /// When it was created or first received or, if the node does not say that, when it was last changed.
     pub fn write_time(&self) -> Option<Timestamp> {
-        self.create_time.or(self.update_time)
+        self.first_receive_time.or(self.create_time).or(self.update_time)
     }
 
     /// The checked document of an own record. A delisting request or refusal in the form of an opinion is given as what it is.
@@ -219,6 +230,12 @@ impl Record {
             None if self.own_marking.is_some() => self.own_marking.clone(),
             None => serde_json::from_value(self.document.as_ref()?.get("marking")?.clone()).ok(),
         }
+    }
+
+    /// Those of these parties that its marking names, and the others.
+    pub fn named_and_others(&self, parties: &[MemberId]) -> (Vec<MemberId>, Vec<MemberId>) {
+        let named = self.marking().map(|marking| marking.releasable_to).unwrap_or_default();
+        parties.iter().partition(|party| named.contains(party))
     }
 
     fn view(&self, name: ViewName) -> Option<&[u8]> {
@@ -323,8 +340,15 @@ impl Record {
             bytes: v.document,
         };
         let Purpose { intended_use, text: purpose } = Purpose::from_text(&record.purpose);
+        let message = |delivery: &v1::MessageDelivery| {
+            let sent = instant(delivery.send_time.as_ref()).map(comity_core::Timestamp::from_jiff);
+            Ok(Message { record: id, partner: parse("deliveries.partner", &delivery.partner)?, sent })
+        };
         Ok(Self {
             id,
+            deliveries: record.deliveries.iter().map(message).collect::<Result<_, CallError>>()?,
+            is_open_question: record.is_open_question,
+            first_receive_time: instant(record.first_receive_time.as_ref()),
             kind: RecordKind::ALL.into_iter().find(|kind| wire_kind(*kind) == record.kind).unwrap_or(id.kind()),
             originator: id.originator(),
             state: record.state().into(),

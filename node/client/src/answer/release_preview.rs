@@ -1,5 +1,7 @@
 //! Sharing records, and what each partner would see of them.
 
+use std::collections::BTreeMap;
+
 use comity_core::approvals::approval::CautionCode;
 use comity_core::sharing::obstacle::Obstacle;
 use comity_core::{MemberId, RecordId, VersionId};
@@ -8,10 +10,14 @@ use jiff::Timestamp;
 
 use super::access_level::AccessLevel;
 use super::approval::{Approval, read_cautions};
+use super::record::Record;
 use crate::coded::Coded;
 use crate::connection::Node;
 use crate::refusal::CallError;
 use crate::wire::{parse, text_or_empty, to_wire};
+
+/// How many records one call previews, each for up to 40 partners.
+const PREVIEWED_MAX: usize = 200;
 
 #[derive(Debug, Clone)]
 pub struct ShareRequest {
@@ -23,6 +29,26 @@ pub struct ShareRequest {
 }
 
 impl ShareRequest {
+    /// The requests that preview these own records, each for those of the parties that its marking names. The node
+    /// previews a share only if every marking names every party.
+    pub fn for_previews<'a>(
+        records: impl IntoIterator<Item = &'a Record>,
+        parties: &[MemberId],
+        until: Option<Timestamp>,
+    ) -> Vec<Self> {
+        let mut by_parties = BTreeMap::<Vec<MemberId>, Vec<_>>::new();
+        for record in records {
+            let (named, _) = record.named_and_others(parties);
+            by_parties.entry(named).or_default().push((record.id, None));
+        }
+        let mut requests = Vec::new();
+        for (parties, records) in by_parties.iter().filter(|(parties, _)| !parties.is_empty()) {
+            let request = |records: &[_]| Self { records: records.to_vec(), parties: parties.clone(), until };
+            requests.extend(records.chunks(PREVIEWED_MAX).map(request));
+        }
+        requests
+    }
+
     /// A share of one record that does not expire.
     pub fn one(record: RecordId, etag: Option<VersionId>, parties: Vec<MemberId>) -> Self {
         Self { records: vec![(record, etag)], parties, until: None }

@@ -42,9 +42,14 @@ pub struct Task {
     pub kind: Coded<TaskKind>,
     /// The id of the first item.
     pub about: String,
+    /// The id by which the first item is ticked off.
+    #[serde(skip)]
+    pub tick_id: String,
     pub count: u32,
     /// The names of the first three items, as far as they have one.
     pub names: Vec<String>,
+    #[serde(skip)]
+    has_all_names: bool,
     /// The earliest deadline.
     pub due_time: Option<Timestamp>,
     /// The last day, if the deadline is a day.
@@ -137,16 +142,18 @@ impl Task {
 
     /// Whether it stands for more items than it names.
     pub fn has_more_names(&self) -> bool {
-        !self.names.is_empty() && self.count as usize > self.names.len()
+        !self.names.is_empty() && !self.has_all_names && self.count as usize > self.names.len()
     }
 
     fn read(task: v1::Task) -> Result<Self, CallError> {
         Ok(Self {
             word: task.word,
             kind: Coded::read(task.kind, task.summary),
+            tick_id: if task.tick_id.is_empty() { task.about.clone() } else { task.tick_id },
             about: task.about,
             count: task.count,
             names: task.names,
+            has_all_names: task.has_all_names,
             due_time: instant(task.due_time.as_ref()),
             due_day: parse_optional("due_day", &task.due_day)?,
             banner: task.banner,

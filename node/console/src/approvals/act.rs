@@ -21,7 +21,8 @@ texts! { struct Words {
     share: "Share “{}” with {}", "Partager « {} » avec {}";
     share_many: "Share {} records with {}", "Partager {} documents avec {}";
     question: "a question about {}", "une question sur {}";
-    opinion: "an opinion or an answer on {}", "un avis ou une réponse sur {}";
+    opinion: "an opinion on {}", "un avis sur {}";
+    reply: "Send a reply {}: {}", "Envoyer une réponse {} : {}";
     grant: "Release {}: “{}”", "Communiquer {} : « {} »";
     refuse_grant: "Refuse to release {}: “{}”", "Refuser de communiquer {} : « {} »";
     answer_inquiry: "Answer a request for assistance from {} by sharing records", "Répondre par des documents à une demande d’assistance émise par {}";
@@ -207,6 +208,15 @@ fn name(language: Language, act: &Act, resource: &str, other: Option<String>) ->
     }
 }
 
+/// The subject and the number of an action's entry, as far as they are known, or else this id.
+fn named_entry(act: &Act, id: &impl ToString) -> String {
+    match &act.entry {
+        Some(entry) if !act.subject.is_empty() => format!("{}, {entry}", act.subject),
+        Some(entry) => entry.to_string(),
+        None => id.to_string(),
+    }
+}
+
 /// The motion of an action's ballot, or `name` if that is not known.
 fn ballot(language: Language, motion: Option<&Motion>, subject: &str, name: &str) -> String {
     motion.map_or_else(|| name.to_owned(), |motion| motion::in_words(language, motion, subject))
@@ -215,6 +225,7 @@ fn ballot(language: Language, motion: Option<&Motion>, subject: &str, name: &str
 fn sentence(language: Language, act: &Act, resource: &str, other: Option<String>) -> String {
     let words = Words::of(language);
     let copy = &other.as_deref().map_or_else(|| resource.to_owned(), |title| language.quoted(title));
+    let proposal_title = other.clone();
     let name = &name(language, act, resource, other);
     let ballot = &ballot(language, act.motion.as_ref(), &act.subject, name);
     let codes = || act.parties.iter().map(MemberId::as_str);
@@ -225,10 +236,17 @@ fn sentence(language: Language, act: &Act, resource: &str, other: Option<String>
         }
         ActKind::Share if act.records > 1 => fill(words.share_many, &[&act.records.to_string(), parties]),
         ActKind::Share => match &act.title {
-            Some(Title::DelistingRequest { entry }) => fill(words.send_delisting, &[&entry.to_string(), to]),
+            Some(Title::DelistingRequest { entry }) => fill(words.send_delisting, &[&named_entry(act, entry), to]),
             Some(Title::DelistingRefusal { request }) => {
-                let entry = act.entry.as_ref().map_or_else(|| request.to_string(), ToString::to_string);
-                fill(words.refuse_delisting, &[&entry, to])
+                fill(words.refuse_delisting, &[&named_entry(act, request), to])
+            }
+            Some(Title::Opinion { proposal, .. })
+                if resource.parse().is_ok_and(|id: RecordId| id.originator() == proposal.originator()) =>
+            {
+                fill(
+                    words.reply,
+                    &[to, &proposal_title.map_or_else(|| proposal.to_string(), |it| language.quoted(&it))],
+                )
             }
             _ => fill(words.share, &[name, parties]),
         },
@@ -325,8 +343,9 @@ mod tests {
 
     #[test]
     fn a_title_is_translated_by_its_code_and_never_by_its_text() {
-        let french =
-            |title, subject| sentence(Language::French, &share(Some(title), subject), PROPOSAL, Some("DOE".into()));
+        let french = |title, subject| {
+            sentence(Language::French, &share(Some(title), subject), "CA-O-8K3M9QXT2V4N6R7W", Some("DOE".into()))
+        };
         let (record, to) = (PROPOSAL.parse().unwrap(), "CA".parse().unwrap());
         assert_eq!(
             french(Title::Opinion { stance: Stance::Question, proposal: record }, "question on"),

@@ -154,6 +154,10 @@ const fn sentences(reason: Reason) -> [&'static str; 2] {
         Reason::SharesWouldEnd => ["Partners have this record, and this change would end their access. Request a correction, or choose to end the sharing.", "Des partenaires détiennent ce document, et cette modification mettrait fin à leur accès. Demandez une correction, ou choisissez de mettre fin au partage."],
         Reason::AnnulledBefore => ["The states seem to have annulled an entry on this subject, so no filter takes it. Check it on its own page.", "Les États semblent avoir annulé une inscription de cette personne ou entité : aucun filtre ne la retient. Vérifiez-la sur sa propre page."],
         Reason::CorrectionWaits => ["A correction of this text awaits approval. It must be decided first.", "Une correction de ce texte est en attente d’approbation. Il faut d’abord statuer sur celle-ci."],
+        Reason::DelistingTabled => [
+            "A delisting of this entry has been tabled, so the request cannot be refused until that is decided.",
+            "La radiation de cette inscription a été déposée : la demande ne peut pas être rejetée avant la décision.",
+        ],
         Reason::AlreadyAnswered => ["This has already been answered.", "Une réponse a déjà été donnée."],
         Reason::NotListed => ["This entry is no longer listed.", "Cette inscription n’est plus sur la liste."],
         Reason::ProposerLeft => ["The state that proposed this entry is no longer a member. Table the delisting yourself.", "L’État qui a proposé cette inscription n’est plus membre. Déposez vous-même la radiation."],

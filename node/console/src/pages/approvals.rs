@@ -6,6 +6,7 @@ mod batch_decision;
 pub(crate) mod cautions;
 mod consequence;
 mod content;
+mod correction;
 mod decide;
 mod decision;
 mod documents;

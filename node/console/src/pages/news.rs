@@ -30,6 +30,7 @@ texts! { pub(super) struct Words {
     what: "Event", "Événement";
     when: "Date", "Date";
     tabled: "tabled on {}", "dépôt le {}";
+    first_received: "{} (first received on {})", "{} (première réception le {})";
     nothing: "There has been no news in the last 14 days.", "Aucune actualité au cours des 14 derniers jours.";
     all: "View all news", "Voir toutes les actualités";
     incomplete: "There is more news than can be shown. Older items are left out, and some totals may be too low.", "Les actualités sont trop nombreuses pour être toutes affichées. Les plus anciennes sont omises et certains totaux peuvent être sous-estimés.";
@@ -60,15 +61,20 @@ impl Headlines {
 
     async fn of(context: &RequestContext, news: News) -> Result<Self, Problem> {
         let (language, words) = (context.language, Words::of(context.language));
-        let named = news.lines.iter().filter(|line| line.count == 1 && line.subject.is_empty());
+        let has_no_name = |line: &&NewsLine| line.subject.is_empty() && line.kind != NewsKind::Unavailable;
+        let named = news.lines.iter().filter(|line| line.count == 1).filter(has_no_name);
         let has_title = |kind| matches!(kind, RecordKind::Proposal | RecordKind::Incident | RecordKind::Evidence);
         let ids: Vec<_> = named
             .filter_map(|line| line.record.filter(|id| has_title(id.kind()) || line.kind == NewsKind::InquiryReplied))
             .collect();
         let titles = Titles::get(context.node(), ids).await?;
         let line = |line: &NewsLine| {
-            let time = language.time(line.time);
-            let when = if line.ballot.is_some() { fill(words.tabled, &[&time]) } else { time };
+            let time = if line.has_list_time() { language.day_of(line.time) } else { language.time(line.time) };
+            let when = match line.first_receive_time.filter(|_| line.count == 1) {
+                Some(first) => fill(words.first_received, &[&time, &language.time(Some(first))]),
+                None if line.ballot.is_some() => fill(words.tabled, &[&time]),
+                None => time,
+            };
             (sentence::link(language, line, &titles), when)
         };
         Ok(Self {

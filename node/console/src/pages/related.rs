@@ -77,7 +77,10 @@ pub(super) fn add_evidence(language: Language, about: &LinkTarget) -> Cell {
 pub(super) fn status(language: Language, record: &Record) -> Cell {
     let words = Words::of(language);
     match record.state {
-        RecordState::Draft => Cell::tag(words.draft, Tone::Neutral),
+        RecordState::Draft => {
+            let causes = record.all_shares.iter().filter_map(|it| Some(language.not_sent_to(it.party, it.cause?)));
+            Cell::tag(words.draft, Tone::Neutral).note(causes.collect::<Vec<_>>().join(" "))
+        }
         RecordState::Shared => Cell::tag(words.shared, Tone::Active),
         RecordState::Received => Cell::tag(words.received, Tone::Active),
         RecordState::Withdrawn => Cell::tag(words.withdrawn, Tone::Neutral),

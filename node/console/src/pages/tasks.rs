@@ -95,7 +95,7 @@ impl TaskTable {
             let (link, done) = match task.tick() {
                 Some(_) if in_form => {
                     let by = tick::by_whom(context, task).unwrap_or_default();
-                    (link.tick(tick::IDS, &task.about, tasks.len() == 1), by.into())
+                    (link.tick(tick::IDS, &task.tick_id, tasks.len() == 1), by.into())
                 }
                 Some(tick) => (link, tick::button(language, tick, (task.count == 1).then_some(task.about.as_str()))),
                 None => (link, Cell::default()),

@@ -146,15 +146,26 @@ pub struct PartlyHidden {
     /// The first few.
     pub records: Vec<RecordId>,
     pub more: usize,
+    /// Absent if 0.8.0 has stored it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cause: Option<NoAccess>,
 }
 
 impl PartlyHidden {
     const NAMED_MAX: usize = 5;
 
-    /// `None` if nothing is hidden.
-    pub fn new(party: MemberId, hidden: &[RecordId]) -> Option<Self> {
-        let records: Vec<RecordId> = hidden.iter().copied().take(Self::NAMED_MAX).collect();
-        (!hidden.is_empty()).then_some(Self { party, more: hidden.len() - records.len(), records })
+    /// One for each cause.
+    pub fn by_cause(party: MemberId, hidden: &BTreeMap<RecordId, NoAccess>) -> Vec<Self> {
+        let mut by_cause = BTreeMap::<NoAccess, Vec<RecordId>>::new();
+        for (record, cause) in hidden {
+            by_cause.entry(*cause).or_default().push(*record);
+        }
+        let of_cause = |(cause, mut records): (NoAccess, Vec<RecordId>)| {
+            let more = records.len().saturating_sub(Self::NAMED_MAX);
+            records.truncate(Self::NAMED_MAX);
+            Self { party, records, more, cause: Some(cause) }
+        };
+        by_cause.into_iter().map(of_cause).collect()
     }
 }
 

@@ -8,7 +8,7 @@ use crate::list::ballot::{Ballot, BallotState};
 use crate::list::command::{BallotId, Ground, Motion};
 use crate::list::entry::{Entry, EntryStatus};
 use crate::list::entry_id::EntryId;
-use crate::list::publication::PublishedEvent;
+use crate::list::publication::{DecidedBy, Publication, PublishedEvent};
 use crate::list::state::ListState;
 use crate::records::record::{RecordId, RecordKind};
 use crate::values::timestamp::Timestamp;
@@ -185,6 +185,13 @@ pub fn entry_of_ballot(ballot: &Ballot) -> Option<&EntryId> {
             ballot.motion.entry()
         }
     }
+}
+
+/// The list time at which a ballot about an entry was adopted. The list has no such time for other ballots.
+pub fn adoption_time(list: &ListState, ballot: &Ballot) -> Option<Timestamp> {
+    let entry = list.entry(entry_of_ballot(ballot).filter(|_| is_adopted(&ballot))?)?;
+    let is_its_result = |it: &Publication| matches!(&it.by, DecidedBy::Ballot(by) if by.ballot == ballot.id);
+    Some(list.publications_of(entry).find(is_its_result)?.list_time)
 }
 
 fn is_adopted(ballot: &&Ballot) -> bool {

@@ -5,7 +5,10 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use crate::list::{BallotId, BallotState, Delisting, EntryId, EntryStatus, ListState, Motion};
+use crate::list::{
+    Ballot, BallotId, BallotState, Delisting, EntryId, EntryStatus, ListState, Motion, Rejection, adoption_time,
+    entry_of_ballot,
+};
 use crate::members::member::MemberId;
 use crate::records::record::RecordId;
 use crate::values::timestamp::Timestamp;
@@ -36,6 +39,10 @@ crate::values::code::codes! {
         InquiryReplied = "INQUIRY_REPLIED",
         ReleaseGranted = "RELEASE_GRANTED",
         ReleaseRefused = "RELEASE_REFUSED",
+        /// A received record has a new version.
+        Corrected = "CORRECTED",
+        /// A received record was retracted, or replaced by a version that the reader is not cleared for.
+        Unavailable = "UNAVAILABLE",
         Recalled = "RECALLED",
         Listed = "LISTED",
         Delisted = "DELISTED",
@@ -45,6 +52,8 @@ crate::values::code::codes! {
         Rejected = "REJECTED",
         /// A ballot.
         Withdrawn = "WITHDRAWN",
+        /// A ballot was adopted or rejected before this member answered.
+        Unanswered = "UNANSWERED",
     }
 }
 
@@ -57,6 +66,8 @@ pub struct NewsEvent {
     pub time: Timestamp,
     /// It did not happen before this. Events are ordered by it.
     pub earliest: Timestamp,
+    /// For a correction: when the first version came that the reader is cleared for.
+    pub first_received: Option<Timestamp>,
     pub record: Option<RecordId>,
     pub entry: Option<EntryId>,
     pub ballot: Option<(BallotId, &'static str)>,
@@ -64,12 +75,12 @@ pub struct NewsEvent {
 
 impl NewsEvent {
     pub const fn new(kind: NewsKind, member: Option<MemberId>, time: Timestamp) -> Self {
-        Self { kind, member, time, earliest: time, record: None, entry: None, ballot: None }
+        Self { kind, member, time, earliest: time, first_received: None, record: None, entry: None, ballot: None }
     }
 }
 
-/// What the states have decided lately, in no order.
-pub fn decisions(list: &ListState, now: Timestamp) -> Vec<NewsEvent> {
+/// What the states have decided lately, as news for the member `own`, in no order.
+pub fn decisions(list: &ListState, own: MemberId, now: Timestamp) -> Vec<NewsEvent> {
     let is_within = |at: Timestamp, days: i64| now.as_micros().saturating_sub(at.as_micros()) <= days * DAY_MICROS;
     let mut events = Vec::new();
     for entry in list.entries.values() {
@@ -87,27 +98,48 @@ pub fn decisions(list: &ListState, now: Timestamp) -> Vec<NewsEvent> {
     }
     let mut times = None;
     for ballot in list.ballots.values() {
-        let kind = match (&ballot.state, &ballot.motion) {
-            (BallotState::Open, _) | (BallotState::Adopted(_), Motion::List { .. } | Motion::Delist { .. }) => continue,
-            (BallotState::Adopted(_), _) => NewsKind::Adopted,
-            (BallotState::Rejected(_), _) => NewsKind::Rejected,
-            (BallotState::Withdrawn, _) => NewsKind::Withdrawn,
+        let outcome = match (&ballot.state, &ballot.motion) {
+            (BallotState::Open, _) | (BallotState::Adopted(_), Motion::List { .. } | Motion::Delist { .. }) => None,
+            (BallotState::Adopted(_), _) => Some(NewsKind::Adopted),
+            (BallotState::Rejected(_), _) => Some(NewsKind::Rejected),
+            (BallotState::Withdrawn, _) => Some(NewsKind::Withdrawn),
         };
-        let times: &Vec<_> = times.get_or_insert_with(|| known_times(list));
-        let last_leaf = ballot.votes.values().map(|vote| vote.leaf).max().unwrap_or(ballot.leaf);
-        let before = times.partition_point(|(leaf, _)| *leaf <= last_leaf).checked_sub(1);
-        let earliest = before.and_then(|place| times.get(place)).map_or(ballot.tabled_at, |(_, at)| *at);
-        if is_within(earliest, NEWS_DAYS + BALLOT_OPEN_DAYS) {
-            events.push(NewsEvent {
-                earliest,
-                record: ballot.proposal(),
-                entry: ballot.motion.entry().cloned(),
-                ballot: Some((ballot.id, ballot.motion.shown_kind())),
-                ..NewsEvent::new(kind, Some(ballot.proposer), ballot.tabled_at)
-            });
+        for kind in outcome.into_iter().chain(was_decided_without(ballot, own).then_some(NewsKind::Unanswered)) {
+            let (earliest, days) = match adoption_time(list, ballot) {
+                Some(at) => (at, NEWS_DAYS),
+                None => {
+                    let times: &Vec<_> = times.get_or_insert_with(|| known_times(list));
+                    (last_known_time(ballot, times), NEWS_DAYS + BALLOT_OPEN_DAYS)
+                }
+            };
+            if is_within(earliest, days) {
+                events.push(NewsEvent {
+                    earliest,
+                    record: ballot.proposal(),
+                    entry: entry_of_ballot(ballot).cloned(),
+                    ballot: Some((ballot.id, ballot.motion.shown_kind())),
+                    ..NewsEvent::new(kind, Some(ballot.proposer), ballot.tabled_at)
+                });
+            }
         }
     }
     events
+}
+
+/// Under the silence procedure, an acknowledgement is an answer.
+fn was_decided_without(ballot: &Ballot, member: MemberId) -> bool {
+    let has_answered = ballot.has_spoken(member)
+        || ballot.state == BallotState::Rejected(Rejection::Objection(member))
+        || ballot.silence().is_some_and(|it| it.acknowledged.contains_key(&member) || it.holds.contains_key(&member));
+    let is_decided = matches!(ballot.state, BallotState::Adopted(_) | BallotState::Rejected(_));
+    is_decided && ballot.electorate.contains(&member) && !has_answered
+}
+
+/// The last list time that is known to lie before a ballot's last vote.
+fn last_known_time(ballot: &Ballot, times: &[(u64, Timestamp)]) -> Timestamp {
+    let last_leaf = ballot.votes.values().map(|vote| vote.leaf).max().unwrap_or(ballot.leaf);
+    let before = times.partition_point(|(leaf, _)| *leaf <= last_leaf).checked_sub(1);
+    before.and_then(|place| times.get(place)).map_or(ballot.tabled_at, |(_, at)| *at)
 }
 
 /// Whether something that happened by a node's clock may have come before a command of this list time, which lags.

@@ -27,6 +27,8 @@ crate::words! {
         AlreadyAcknowledged = "ALREADY_ACKNOWLEDGED",
         /// Nothing is left to do.
         AlreadyAnswered = "ALREADY_ANSWERED",
+        /// If the states keep the entry, the refusal can be sent afterwards.
+        DelistingTabled = "DELISTING_TABLED",
         /// Its ballot is on the page of the case.
         AlreadyTabled = "ALREADY_TABLED",
         AlreadyVoted = "ALREADY_VOTED",
@@ -242,7 +244,12 @@ impl Reason {
     pub const fn will_pass(self) -> bool {
         matches!(
             self,
-            Self::NotReplaced | Self::CorrectionWaits | Self::BeingTabled | Self::TooFewHeard | Self::NodeKeyNeeded
+            Self::NotReplaced
+                | Self::CorrectionWaits
+                | Self::DelistingTabled
+                | Self::BeingTabled
+                | Self::TooFewHeard
+                | Self::NodeKeyNeeded
         )
     }
 }

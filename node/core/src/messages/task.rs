@@ -157,8 +157,22 @@ crate::values::code::codes! {
         AnswerInquiry = "ANSWER_INQUIRY" { inquiry: RecordId, is_reply_blocked: bool },
         #[error("answer the request of {} for an onward release to {to}", request.originator())]
         AnswerRelease = "ANSWER_RELEASE" { request: RecordId, to: MemberId, purpose: String },
-        #[error("answer a question of {asker} on a proposal")]
-        AnswerQuestion = "ANSWER_QUESTION" { proposal: RecordId, asker: MemberId, received: Timestamp },
+        /// `asker` and `received` are those of the oldest question. `askers` are all that have an open one.
+        #[error(
+            "answer a question of {} on a proposal",
+            Vec::from_iter(askers.iter().map(MemberId::as_str)).join(" and of ")
+        )]
+        AnswerQuestion = "ANSWER_QUESTION" {
+            proposal: RecordId,
+            asker: MemberId,
+            received: Timestamp,
+            askers: Vec<MemberId>,
+        },
+        /// `proposer` has tabled the ballot, which was adopted.
+        #[error("take note: other states have delisted, merged or amended an entry of this member")]
+        NoteChange = "NOTE_CHANGE" { entry: EntryId, ballot: BallotId, proposer: MemberId, motion: Box<Motion> },
+        #[error("read a partner's evidence on a case that has this member's proposal or measure")]
+        ReadEvidence = "READ_EVIDENCE" { record: RecordId },
         #[error("renew this member's measure on an entry, or let it expire")]
         MeasureExpires = "MEASURE_EXPIRES" { entry: EntryId, measures: Vec<Measure> },
         #[error("review an entry")]
@@ -208,6 +222,9 @@ impl TaskKind {
             Self::DecidePausedShare { .. } => Some(Tick::LeftPaused),
             Self::TakeBackAgain { .. } => Some(Tick::ShareKept),
             Self::FollowUpRecall { .. } => Some(Tick::RecallFollowedUp),
+            Self::AnswerQuestion { .. } => Some(Tick::NoReplyNeeded),
+            Self::NoteChange { .. } => Some(Tick::ChangeNoted),
+            Self::ReadEvidence { .. } => Some(Tick::EvidenceRead),
             Self::FinishErasure { is_stopped: true, .. } => Some(Tick::NotErased),
             // A state may keep its measure after a delisting, but not on somebody who should never have been listed.
             Self::EndMeasure { is_annulled: false, .. } => Some(Tick::MeasureKept),
@@ -320,6 +337,12 @@ crate::words! {
         LateRequestKept = "late_request_kept",
         /// The ministry has dealt with a partner's answer that it cannot comply with a recall.
         RecallFollowedUp = "recall_followed_up",
+        /// The ministry will not reply to the questions on a proposal that are open now.
+        NoReplyNeeded = "no_reply_needed",
+        /// The ministry knows what other states have decided on its entry.
+        ChangeNoted = "change_noted",
+        /// The ministry has read this version of a partner's evidence.
+        EvidenceRead = "evidence_read",
     }
 }
 
@@ -329,13 +352,19 @@ impl Tick {
         matches!(self, Self::PrintoutsDestroyed)
     }
 
+    /// Whether what its task is about can change or grow. Its id may then say what was shown, after a slash.
+    pub const fn covers_what_was_shown(self) -> bool {
+        matches!(self, Self::EvidenceRead | Self::NoReplyNeeded)
+    }
+
     /// Where its tasks come from.
     pub const fn source(self) -> TaskSource {
         match self {
             Self::PrintoutsDestroyed | Self::NotErased => TaskSource::Recalls,
             Self::LateRequestKept => TaskSource::Approvals,
             Self::ApplicantTold => TaskSource::Delistings,
-            Self::MeasureKept => TaskSource::Entries,
+            Self::MeasureKept | Self::ChangeNoted | Self::EvidenceRead => TaskSource::Entries,
+            Self::NoReplyNeeded => TaskSource::Questions,
             Self::AuthorityTold => TaskSource::Dossiers,
             Self::CourtTold | Self::RecordsKept | Self::LeftPaused | Self::ShareKept | Self::RecallFollowedUp => {
                 TaskSource::Releases
@@ -356,6 +385,9 @@ impl Tick {
             Self::ShareKept => "take_back_again",
             Self::NotErased => "finish_erasure",
             Self::RecallFollowedUp => "follow_up_recall",
+            Self::NoReplyNeeded => "answer_question",
+            Self::ChangeNoted => "note_change",
+            Self::EvidenceRead => "read_evidence",
             Self::LateRequestKept => "undo_late_request",
         }
     }

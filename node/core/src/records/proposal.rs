@@ -4,6 +4,7 @@ mod event;
 mod involvement;
 pub mod lost;
 mod outdated;
+pub mod past_dates;
 mod translation;
 
 use std::collections::BTreeSet;

@@ -14,6 +14,7 @@ use crate::database::sql::{Value, insert_rows, query, select_in};
 use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
 use crate::records::markings::{self, MarkedVersion};
+use crate::records::message_times::{self, CarriedMessage};
 
 /// A verified page, to be stored.
 #[derive(Debug, Clone)]
@@ -25,6 +26,8 @@ pub struct ReceivedPage {
     pub items: Vec<ReceivedItem>,
     /// The partner's cursor after this page.
     pub cursor: Vec<u8>,
+    /// The time in its signed statement.
+    pub released_at: Timestamp,
     pub at: Timestamp,
 }
 
@@ -79,7 +82,7 @@ pub(super) async fn apply(
     sealer: &Sealer,
     page: ReceivedPage,
 ) -> Result<AppliedPage, CopyError> {
-    let ReceivedPage { from, envelope, items, cursor, at } = page;
+    let ReceivedPage { from, envelope, items, cursor, released_at, at } = page;
     let mut last_number = progress(connection, from).await?.last_number;
     let mut fresh = Vec::with_capacity(items.len());
     let (mut repeated, mut repeated_to) = (0, 0);
@@ -119,9 +122,13 @@ pub(super) async fn apply(
         .await?;
     let applied = fresh.len();
     let mut marked = BTreeMap::new();
+    let mut messages = Vec::new();
     for ReceivedItem { item, .. } in &fresh {
-        marked.extend(marked_version(item, at)?.map(|version| (item.record, version)));
+        let Some(version) = marked_version(item, at)? else { continue };
+        messages.extend(CarriedMessage::of(item, version.version));
+        marked.insert(item.record, version);
     }
+    message_times::note_received(connection, &messages, released_at).await?;
     // If a page has several items about a record, the last one counts.
     let latest: BTreeMap<RecordId, ReceivedItem> = fresh.into_iter().map(|r| (r.item.record, r)).collect();
     let keys: Vec<String> = latest.keys().map(ToString::to_string).collect();
@@ -130,9 +137,12 @@ pub(super) async fn apply(
     let mut maybe_unused = BTreeSet::from([first]);
     let standing =
         select_in(connection, "SELECT record, page, position FROM copy WHERE record IN ", None, &keys, "").await?;
+    let arrivals = earlier_arrivals(connection, sealer, &latest).await?;
     if !standing.is_empty() {
         connection.note_erasure();
         markings::keep_of_copies(connection, &keys).await?;
+        let ended = latest.keys().filter(|record| !arrivals.contains_key(record));
+        markings::note_end_of_copies(connection, &Vec::from_iter(ended.map(RecordId::to_string)), at).await?;
         replaced::keep_consents(connection, sealer, &keys).await?;
         let upserts = latest.iter().filter(|(_, received)| received.item.change != Change::Retract);
         let upserts = Vec::from_iter(upserts.map(|(record, _)| record.to_string()));
@@ -153,7 +163,6 @@ pub(super) async fn apply(
     .await?;
     let destroyed: BTreeSet<RecordId> =
         destroyed.iter().map(|row| columns::parse_column(row, "record")).collect::<Result<_, _>>()?;
-    let arrivals = earlier_arrivals(connection, sealer, &latest).await?;
     let (mut upserts, mut gone) = (Vec::new(), Vec::new());
     let mut next = next_position(connection).await?;
     let mut numbers: Vec<(Marking, i64)> = Vec::new();

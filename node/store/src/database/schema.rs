@@ -12,7 +12,7 @@ use crate::error::StoreError;
 use crate::open_error::OpenError;
 
 /// The number of the last migration.
-pub const SCHEMA_VERSION: i64 = 36;
+pub const SCHEMA_VERSION: i64 = 37;
 /// The last version with the four tables that `share` has replaced.
 pub(crate) const LAST_WITHOUT_SHARE: i64 = 33;
 
@@ -60,6 +60,7 @@ pub(crate) fn migrations(dialect: Dialect) -> Vec<Migration> {
         step(34, "shares", include_str!("../../migrations/0034_shares.sql")),
         step(35, "time of decisions", include_str!("../../migrations/0035_time_of_decisions.sql")),
         step(36, "tasks from partners", include_str!("../../migrations/0036_tasks_from_partners.sql")),
+        step(37, "times of messages", include_str!("../../migrations/0037_times_of_messages.sql")),
     ]
 }
 

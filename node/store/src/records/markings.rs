@@ -27,6 +27,9 @@ pub struct MarkedVersion {
     pub since: Timestamp,
 }
 
+/// The end of each version of a copy, by its [`MarkedVersion::since`].
+pub type EndsOfCopy = BTreeMap<Timestamp, Timestamp>;
+
 /// The markings whose records a count leaves out. By default, none.
 #[derive(Debug, Clone, Default)]
 pub struct HiddenMarkings(Vec<i64>);
@@ -83,6 +86,19 @@ impl Markings {
             histories.entry(columns::parse_column(row, "record")?).or_default().push(marked_version(row)?);
         }
         Ok(histories)
+    }
+
+    /// The copies that their originators have replaced or retracted since a time: for each, when which of its versions
+    /// ended, by the time at which that version had come.
+    #[boxed]
+    pub async fn ends_since(&self, since: Timestamp) -> Result<BTreeMap<RecordId, EndsOfCopy>, StoreError> {
+        let select = query("SELECT record, since, ended_at FROM former_marking WHERE ended_at >= $1");
+        let mut ends = BTreeMap::<RecordId, EndsOfCopy>::new();
+        for row in select.bind(since.as_micros()).fetch_all(&mut self.database.read().await?).await? {
+            let of_copy = ends.entry(columns::parse_column(&row, "record")?).or_default();
+            of_copy.insert(columns::instant(&row, "since")?, columns::instant(&row, "ended_at")?);
+        }
+        Ok(ends)
     }
 
     /// The number of own records that are neither erased nor hidden.
@@ -146,6 +162,20 @@ pub(crate) async fn keep_of_copies(connection: &mut Connection, records: &[Strin
                   FROM copy c JOIN copy_page p ON p.origin = c.origin AND p.first_number = c.page
                   WHERE c.marking IS NOT NULL AND c.record IN ";
     select_in(connection, insert, None, records, " ON CONFLICT DO NOTHING").await.map(drop)
+}
+
+/// Notes that the open copies of these records end now. It follows [`keep_of_copies`].
+pub(crate) async fn note_end_of_copies(
+    connection: &mut Connection,
+    records: &[String],
+    at: Timestamp,
+) -> Result<(), StoreError> {
+    let update = "UPDATE former_marking SET ended_at = $1 WHERE since =
+                      (SELECT COALESCE(c.arrived_at, p.received_at)
+                       FROM copy c JOIN copy_page p ON p.origin = c.origin AND p.first_number = c.page
+                       WHERE c.record = former_marking.record AND c.retained = 0)
+                  AND record IN ";
+    select_in(connection, update, Some(at.as_micros().into()), records, "").await.map(drop)
 }
 
 /// The number of a marking. A new marking gets one.

@@ -426,6 +426,9 @@ impl Caller<'_> {
                 v1::ExportDossierRequest { approval: subject.approval.clone(), ..Default::default() }.encode_to_vec()
             }
             "CaseService/GetCase" => v1::GetCaseRequest { id: record }.encode_to_vec(),
+            "CaseService/GetBackgrounds" => {
+                v1::GetBackgroundsRequest { cases: vec![v1::DecidedCase { ids: vec![record] }] }.encode_to_vec()
+            }
             "TaskService/ListTasks" => v1::ListTasksRequest { wait: true, ..Default::default() }.encode_to_vec(),
             "TaskService/TickTasks" => {
                 let (tick, ids) = ("printouts_destroyed".to_owned(), vec![subject.recall.clone()]);

@@ -2,7 +2,7 @@
 
 use clap::Args;
 use comity_client::Node;
-use comity_client::answer::{Approval, ApprovalState, BatchItem, ItemState};
+use comity_client::answer::{Approval, ApprovalState, Background, BatchItem, ItemState};
 use comity_core::counted;
 use comity_offline::failure::Failure;
 use comity_offline::member_codes::joined;
@@ -12,6 +12,7 @@ use serde::Serialize;
 
 use super::calls::about;
 use super::{change, item_page, seen_versions, status};
+use crate::approvals::background::{self, WithBackground};
 use crate::approvals::batches::{id_in_cell, name_in_cell};
 use crate::connection::client_errors::Explained as _;
 use crate::connection::session::Session;
@@ -40,10 +41,10 @@ impl Pages {
 }
 
 #[derive(Debug, Serialize)]
-pub(super) struct BatchView<'a> {
+pub(super) struct BatchView<'a, Item> {
     #[serde(flatten)]
     pub(super) approval: &'a Approval,
-    pub(super) items: &'a [BatchItem],
+    pub(super) items: &'a [Item],
 }
 
 pub(super) async fn show(
@@ -80,16 +81,20 @@ pub(super) async fn show(
         &one_page
     };
     let to_sign = shown.iter().map(|item| item.to_sign(node)).collect::<Result<Vec<_>, _>>().explained()?;
+    let backgrounds = Background::of_items(node, approval, shown).await.map_err(refused)?;
     seen_versions::remember(session, approval);
     if number == 1 {
         read.warnings.note(&all);
         read.prevented.extend(all.iter().filter(|item| item.is_prevented()).map(|item| item.number));
     }
     seen_versions::remember_items(session, id, read, shown);
-    session.output.show(&BatchView { approval, items: shown }, |style| {
+    let items = shown.iter().zip(&backgrounds);
+    let items: Vec<_> = items.map(|(decision, it)| WithBackground { decision, background: it.as_ref() }).collect();
+    session.output.show(&BatchView { approval, items: &items }, |style| {
         let mut page = Page::new(style);
-        for (item, to_sign) in shown.iter().zip(&to_sign) {
-            item_page::show(&mut page, item, count, to_sign.as_ref());
+        for (item, to_sign) in items.iter().zip(&to_sign) {
+            item_page::show(&mut page, item.decision, count, to_sign.as_ref());
+            background::show(&mut page, item.background);
         }
         let summary = if number == 1 { summary(style, approval, &all) + "\n" } else { String::new() };
         summary + &page.finish()

@@ -18,7 +18,7 @@ const IDS_MAX: usize = 1_000;
 #[derive(Debug, Clone, Args)]
 pub(super) struct TickOptions {
     /// printouts_destroyed, applicant_told, measure_kept, authority_told, court_told, records_kept, left_paused,
-    /// share_kept, not_erased, late_request_kept or recall_followed_up
+    /// share_kept, not_erased, late_request_kept, recall_followed_up, no_reply_needed, change_noted or evidence_read
     #[arg(value_name = "WHAT", value_parser = typed::word::<Tick>)]
     tick: Tick,
     /// The recalls, delisting requests, entries, changes of dossiers, records or parties that the tasks are about
@@ -42,7 +42,7 @@ struct TickResult {
 /// The command that ticks a task off, or opens it again. `None` if it is not done outside comity.
 pub(super) fn command(task: &Task) -> Option<String> {
     let tick = task.tick().filter(|_| task.count == 1)?;
-    Some(format!("comity tasks tick {tick} {}{}", task.about, if task.ticked_by.is_some() { " --undo" } else { "" }))
+    Some(format!("comity tasks tick {tick} {}{}", task.tick_id, if task.ticked_by.is_some() { " --undo" } else { "" }))
 }
 
 pub(super) async fn run(options: TickOptions, session: &mut Session<'_>) -> Result<(), Failure> {
@@ -57,7 +57,7 @@ pub(super) async fn run(options: TickOptions, session: &mut Session<'_>) -> Resu
             return Err(Failure::error(format!("tasks: not all are known: {}", reason.english)).next(list));
         }
         let open = found.tasks.len();
-        ids.extend(found.tasks.into_iter().filter(|it| it.tick().is_some()).take(IDS_MAX).map(|it| it.about));
+        ids.extend(found.tasks.into_iter().filter(|it| it.tick().is_some()).take(IDS_MAX).map(|it| it.tick_id));
         left = open - ids.len();
     }
     if !ids.is_empty() {

@@ -1,26 +1,27 @@
 //! A ballot on one page: its state, who is absent, and what happens next.
 
-use comity_client::TabledCommand;
-use comity_client::answer::{Ballot, BallotKind, Silence};
+use comity_client::answer::{Background, Ballot, BallotKind, Silence};
 use comity_client::wire::text_or_empty;
+use comity_client::{TabledCommand, TabledText};
 use comity_core::counted;
 use comity_core::list::Choice;
 use comity_offline::member_codes::joined;
 use comity_offline::page::{Page, Style};
 
 use super::{next, outcome};
+use crate::approvals::background;
 use crate::input::time_argument;
 use crate::list::{consequences, tabled_page};
 
-pub(super) fn page(style: &Style, ballot: &Ballot, tabled: &TabledCommand) -> String {
+pub(super) fn page(style: &Style, ballot: &Ballot, tabled: &TabledCommand, background: Option<&Background>) -> String {
     let mut page = Page::new(style);
     page.heading(&format!("Ballot {}", ballot.id));
     page.field("next", next::in_words(ballot));
     page.field("status", ballot.outcome.as_ref().map_or_else(|| ballot.state.to_string(), outcome::in_words));
     page.fields("since", (ballot.annulled && ballot.proposal.is_some()).then_some("its entry was annulled"));
     page.field("motion", &ballot.motion);
-    // The tabled text is gone, so nothing below names the subject.
-    if ballot.public_part.is_none() {
+    // A text that is gone, or that is only a statement, does not name the subject.
+    if !matches!(tabled.text(), TabledText::Subject(_)) && !ballot.annulled {
         page.field("about", &ballot.subject);
     }
     if ballot.is_open() && ballot.kind == BallotKind::List {
@@ -65,6 +66,7 @@ pub(super) fn page(style: &Style, ballot: &Ballot, tabled: &TabledCommand) -> St
         silence_part(&mut page, silence, ballot.is_open());
     }
     tabled_page::show_rest(&mut page, tabled);
+    background::show(&mut page, background);
     consequences::show(&mut page, ballot);
     page.finish()
 }

@@ -54,7 +54,7 @@ pub(super) fn resume(saved_run: &str, steps: &[Step]) {
     with_clock(async |clock| Run::resume(clock, saved_run).await.take_all(steps).await);
 }
 
-fn with_clock<T>(test: impl AsyncFnOnce(Clock) -> T) -> T {
+pub(super) fn with_clock<T>(test: impl AsyncFnOnce(Clock) -> T) -> T {
     let clock = Clock::default();
     clock.use_on_this_thread();
     let of_threads = clock.clone();

@@ -38,7 +38,11 @@ fn declared(row: Row, scene: &Scene) -> Declared {
         Row::Correction => (Ok(RequestKey::Correction(record())), Ok(Event::Edit)),
         Row::Dossier | Row::AttachMeasure => (Err(BOTH_MEANT), Ok(Event::Annulment)),
         Row::Listing | Row::Amendment | Row::Set => (Ok(RequestKey::Tabling(record())), Ok(Event::Edit)),
-        Row::Delisting | Row::Review => (Err(LATER_LAPSES), Ok(Event::Delisting)),
+        Row::Delisting => {
+            let key = RequestKey::Motion { entry: scene.entry.clone().unwrap(), kind: "delist", annuls: false };
+            (Ok(key), Ok(Event::Delisting))
+        }
+        Row::Review => (Err(LATER_LAPSES), Ok(Event::Delisting)),
         Row::Vote => (Ok(RequestKey::Vote(ballot())), Ok(Event::Vote)),
         Row::Withdrawal => (Err(MUST_NOT_WAIT), Ok(Event::BallotWithdrawn)),
         Row::EndMeasure => (Err(MUST_NOT_WAIT), Ok(Event::Twin)),

@@ -15,7 +15,7 @@ use crate::action::ApprovalRequest;
 use crate::approvals::view::BatchDecision;
 use crate::delistings::{DelistingOutcome, DelistingState, DelistingView};
 use crate::fresh;
-use crate::test_node::{TestNode, operator};
+use crate::test_node::{TestNode, approver, operator};
 
 /// An entry, and DE's request for its delisting.
 struct Case {
@@ -95,7 +95,7 @@ async fn two_refusals_of_one_request_are_one_piece_of_news() {
 }
 
 #[tokio::test]
-async fn a_refusal_lapses_when_the_annulment_of_its_entry_is_tabled_or_the_entry_has_left_the_list() {
+async fn a_refusal_waits_while_a_delisting_is_tabled_and_lapses_when_the_entry_has_left_the_list() {
     for is_adopted in [false, true] {
         let case = Case::new().await;
         let id = case.node.approvals.ask(case.refusal("It stays.").await).await.unwrap().approval.id;
@@ -103,9 +103,12 @@ async fn a_refusal_lapses_when_the_annulment_of_its_entry_is_tabled_or_the_entry
         let motion = request_motion(&case.node, json!({"delist": {"entry": case.entry, "ground": ground}})).await;
         if is_adopted {
             adopt(&case.node, motion).await.unwrap();
+            assert_lapsed(&case.node, &id, Reason::NotListed).await;
         } else {
             approved(&case.node, motion).await.unwrap();
+            assert!(case.node.approvals.approval(&approver(), &id).await.unwrap().lapse.is_none());
+            let refused = case.node.approve_with(&id, BatchDecision::default()).await.err().unwrap();
+            assert_eq!(refused.reason(), Reason::DelistingTabled);
         }
-        assert_lapsed(&case.node, &id, if is_adopted { Reason::NotListed } else { Reason::AlreadyAnswered }).await;
     }
 }

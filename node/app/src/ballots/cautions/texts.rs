@@ -124,6 +124,7 @@ impl BallotCautions {
         self.add_erased_drafts(reader, commands, &mut found).await?;
         let actions = Vec::from_iter(commands.iter().map(|(action, _)| *action));
         self.add_against_entries(reader, &actions, &mut found).await?;
+        self.add_of_backgrounds(reader, &actions, &mut found).await?;
         let mut requested: BTreeMap<EntryId, Vec<_>> = BTreeMap::new();
         if commands.iter().any(|(action, _)| matches!(action, CommandAction::AttachMeasure { .. })) {
             for (approval, item) in self.waiting_measures().await? {

@@ -6,7 +6,7 @@ use comity_core::list::{Command, EntryId, Refusal};
 use comity_core::messages::reason::Reason;
 use comity_core::sharing::view::Views;
 use comity_core::values::canonical::Hex32;
-use comity_core::{Envelope, RecordId, SpiffeId, VersionId, sha256};
+use comity_core::{Envelope, RecordId, SpiffeId, VersionId, Violations, sha256};
 use comity_store::records::StoredRecord;
 
 use crate::action::ApprovalRequest;
@@ -136,6 +136,9 @@ impl BallotPlanner {
         self.record_sharing.ensure_no_waiting_correction(row).await?;
         let part = proposal.public_part();
         part.check_case().map_err(AppError::from)?;
+        let mut violations = Violations::default();
+        part.check_past(comity_system::now(), &mut violations);
+        violations.into_result().map_err(AppError::from)?;
         if let Some(needed) = self.record_cautions.lacking_rules(&part) {
             let what = "a text with dates of links, roles, attributions, events or languages";
             let in_force = self.consensus.read(|list| list.rules_version());

@@ -103,7 +103,7 @@ impl BallotReader {
         let (mut events, is_incomplete) = self.record_visibility.arrivals(person, now).await?;
         self.consensus.read(|list| {
             news::put_before_ballots(&mut events, list);
-            events.extend(news::decisions(list, now));
+            events.extend(news::decisions(list, self.members.member(), now));
         });
         events.retain(|event| {
             filter.kind.is_none_or(|kind| kind == event.kind) && filter.member.is_none_or(|it| event.member == Some(it))

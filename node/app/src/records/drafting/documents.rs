@@ -1,7 +1,7 @@
 //! Reads and checks the document of an own record.
 
 use comity_core::records::document::{Document, check_answer};
-use comity_core::records::proposal::SubjectEvent;
+use comity_core::records::proposal::past_dates::check_past;
 use comity_core::{FieldProblem, Marking, RecordKind, SpiffeId, Violations};
 
 use crate::error::AppError;
@@ -27,8 +27,12 @@ impl RecordEditor {
         self.number_links(&mut document).await?;
         let mut violations = Violations::default();
         self.check_marking(author, document.marking(), &mut violations);
+        let now = comity_system::now();
         if let Document::Proposal(proposal) = &document {
-            SubjectEvent::check_past(&proposal.events, comity_system::now(), &mut violations);
+            proposal.public_part().check_past(now, &mut violations);
+        }
+        if let Document::Incident(incident) = &document {
+            check_past("date", incident.date, now, &mut violations);
         }
         if let Some(about) = document.about() {
             let of = self.reader.marking_of(author, about).await?;

@@ -1,53 +1,149 @@
-//! Partners' questions about proposals.
+//! The conversations on proposals: questions, opinions and replies, and which questions are open.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::records::document::{ReadBody, Stance};
-use comity_core::{Marking, MemberId, RecordId, RecordKind, SpiffeId, Timestamp};
+use comity_core::records::conversation::{self, Message, MessageRole};
+use comity_core::records::document::ReadBody;
+use comity_core::sharing::holder::HolderState;
+use comity_core::sharing::release::ReleaseLevel;
+use comity_core::{MemberId, RecordId, RecordKind, SpiffeId, Timestamp};
+use comity_store::records::message_times::MessageKey;
 
-use crate::error::AppError;
+use crate::boxed::boxed;
+use crate::error::{AppError, InternalError};
 use crate::records::Position;
 use crate::records::reading::RecordReader;
-use crate::records::view::RecordView;
+use crate::records::view::{OwnRecord, RecordView};
 
-pub(crate) struct Question {
-    pub(crate) id: RecordId,
-    pub(crate) proposal: RecordId,
-    pub(crate) received: Timestamp,
-    pub(crate) marking: Marking,
+/// What this member and its partners have sent each other on one proposal.
+///
+/// INVARIANT: it has only what its reader may see, so a hidden reply answers no question.
+#[derive(Debug, Default)]
+pub struct Conversation {
+    pub messages: Vec<(Message, MessageRole)>,
+    pub open_questions: BTreeSet<RecordId>,
+    /// Also requests for delisting and their refusals, and own messages that are not approved.
+    pub(crate) records: Vec<RecordView>,
+}
+
+impl Conversation {
+    /// The open questions, the oldest first.
+    pub(crate) fn open(&self) -> Vec<&RecordView> {
+        let open = self.records.iter().filter(|record| self.open_questions.contains(&record.id()));
+        let mut open: Vec<&RecordView> = open.collect();
+        open.sort_by_key(|record| record.time());
+        open
+    }
 }
 
 impl RecordReader {
-    /// The questions that the person may see, and that this member has not answered since they came, the oldest first.
-    /// An answer counts once the partner that asked can see it.
-    pub(crate) async fn unanswered_questions(&self, person: &SpiffeId) -> Result<Vec<Question>, AppError> {
-        let is_question = |record: &RecordView| opinion(record).is_some_and(|(_, stance)| stance == Stance::Question);
+    /// The conversation on one proposal.
+    ///
+    /// # Errors
+    /// The store cannot be read.
+    #[boxed]
+    pub async fn conversation(&self, person: &SpiffeId, proposal: RecordId) -> Result<Conversation, AppError> {
+        Ok(self.conversations(person, &[proposal].into()).await?.remove(&proposal).unwrap_or_default())
+    }
+
+    /// The conversations in which a partner has asked a question, by their proposals.
+    pub(crate) async fn conversations_with_questions(
+        &self,
+        person: &SpiffeId,
+    ) -> Result<BTreeMap<RecordId, Conversation>, AppError> {
+        let is_question = |record: &RecordView| role(record) == MessageRole::Question;
         let asked = self.all_of(person, RecordKind::Opinion, &is_question, Position::RECEIVED).await?;
-        if asked.is_empty() {
-            return Ok(Vec::new());
+        self.conversations(person, &asked.iter().filter_map(RecordView::about).collect()).await
+    }
+
+    /// The conversations on these proposals. One without any record is left out.
+    pub(crate) async fn conversations(
+        &self,
+        person: &SpiffeId,
+        proposals: &BTreeSet<RecordId>,
+    ) -> Result<BTreeMap<RecordId, Conversation>, AppError> {
+        let mut found = BTreeMap::<RecordId, Conversation>::new();
+        if proposals.is_empty() {
+            return Ok(found);
         }
-        let mut answered = BTreeMap::<(RecordId, MemberId), Timestamp>::new();
-        for record in self.all_of(person, RecordKind::Opinion, &|_| true, Position::OWN).await? {
-            let (RecordView::Own(own), Some((proposal, _))) = (&record, opinion(&record)) else { continue };
-            for party in own.row.shares.keys().filter(|party| own.is_seen_by(**party)) {
-                // The newest comes first.
-                answered.entry((proposal, *party)).or_insert(own.row.created);
+        let is_wanted = |it: &RecordView| !it.is_taken_back() && it.about().is_some_and(|id| proposals.contains(&id));
+        let mut records = self.all_of(person, RecordKind::Opinion, &is_wanted, Position::OWN).await?;
+        records.extend(self.all_of(person, RecordKind::Opinion, &is_wanted, Position::RECEIVED).await?);
+        let ids: Vec<RecordId> = records.iter().map(RecordView::id).collect();
+        let times = self.store.message_times().of(&ids).await.map_err(InternalError::Store)?;
+        for record in records {
+            let Some(proposal) = record.about() else { continue };
+            let of_proposal = found.entry(proposal).or_default();
+            let role = role(&record);
+            of_proposal.messages.extend(messages(&record, &times).into_iter().map(|message| (message, role)));
+            of_proposal.records.push(record);
+        }
+        for (proposal, of_proposal) in &mut found {
+            if of_proposal.messages.iter().any(|(_, role)| *role == MessageRole::Question) {
+                let held = self.visible_if_any(person, *proposal).await?;
+                of_proposal.open_questions = open_questions(&of_proposal.messages, held.as_ref());
             }
         }
-        let questions = asked.iter().rev().filter_map(|record| {
-            let (RecordView::Received(copy), (proposal, _)) = (record, opinion(record)?) else { return None };
-            let (id, received) = (copy.record, copy.received);
-            let is_open = answered.get(&(proposal, id.originator())).is_none_or(|at| *at <= received);
-            is_open.then(|| Question { id, proposal, received, marking: record.marking().clone() })
-        });
-        Ok(questions.collect())
+        Ok(found)
+    }
+
+    /// The partners among `parties` that have asked an open question since an own reply was written.
+    pub(crate) async fn askers_since(
+        &self,
+        person: &SpiffeId,
+        reply: RecordId,
+        parties: &[MemberId],
+    ) -> Result<BTreeSet<MemberId>, AppError> {
+        let reply = self.visible_if_any(person, reply).await?.filter(|record| role(record) == MessageRole::Reply);
+        let Some((proposal, written)) = reply.and_then(|reply| Some((reply.about()?, reply.time()))) else {
+            return Ok(BTreeSet::new());
+        };
+        let conversation = self.conversation(person, proposal).await?;
+        let since = conversation.open().into_iter().filter(|question| question.time() > written);
+        Ok(since.map(|question| question.id().originator()).filter(|asker| parties.contains(asker)).collect())
+    }
+
+    async fn visible_if_any(&self, person: &SpiffeId, id: RecordId) -> Result<Option<RecordView>, AppError> {
+        match self.visible(person, id).await {
+            Err(AppError::NotFound(_)) => Ok(None),
+            found => found.map(Some),
+        }
     }
 }
 
-/// The proposal and the stance of an opinion. A delisting request in the form of an opinion is none.
-fn opinion(record: &RecordView) -> Option<(RecordId, Stance)> {
-    match record.body()?.upgraded() {
-        ReadBody::Opinion(opinion) => Some((opinion.about, opinion.stance)),
-        _ => None,
+pub(crate) fn role(record: &RecordView) -> MessageRole {
+    record.body().map(ReadBody::upgraded).map_or(MessageRole::Other, |body| MessageRole::of(record.id(), &body))
+}
+
+fn open_questions(messages: &[(Message, MessageRole)], proposal: Option<&RecordView>) -> BTreeSet<RecordId> {
+    conversation::open_questions(messages, |partner| match proposal {
+        Some(view @ RecordView::Own(own)) => !view.is_taken_back() && own.is_seen_by(partner),
+        Some(RecordView::Received(_)) => true,
+        None => false,
+    })
+}
+
+/// A message without a stored time has that of this node's own record of it.
+fn messages(record: &RecordView, times: &BTreeMap<MessageKey, Timestamp>) -> Vec<Message> {
+    let stored = |party| times.get(&(record.id(), record.version(), party)).copied();
+    match record {
+        RecordView::Received(copy) => {
+            let partner = copy.record.originator();
+            vec![Message { record: copy.record, partner, sent: stored(partner).or(Some(copy.received)) }]
+        }
+        RecordView::Own(own) => {
+            let parties = own.row.shares.keys().copied().filter(|party| own.is_seen_by(*party));
+            parties.filter_map(|partner| own_message(own, partner, stored(partner))).collect()
+        }
     }
+}
+
+/// `None` if the partner only knows that the record exists.
+fn own_message(own: &OwnRecord, partner: MemberId, stored: Option<Timestamp>) -> Option<Message> {
+    let copies = own.holders.iter().filter(|it| it.party == partner && it.version == own.row.version);
+    let copy = copies.filter(|it| it.state != HolderState::Retracting).max_by_key(|it| it.since);
+    if copy.is_some_and(|copy| copy.view < ReleaseLevel::Read) {
+        return None;
+    }
+    Some(Message { record: own.row.id, partner, sent: stored.or(copy.map(|copy| copy.since)) })
 }

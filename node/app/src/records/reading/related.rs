@@ -69,6 +69,28 @@ impl RecordReader {
         Ok(related)
     }
 
+    /// The own or received evidence in force that has a wanted link, each with those of its wanted links that count
+    /// and that the person may know of.
+    pub(crate) async fn linked_evidence(
+        &self,
+        person: &SpiffeId,
+        is_wanted: &(dyn Fn(&LinkTarget) -> bool + Sync),
+        place: Position,
+    ) -> Result<Vec<(RecordView, Vec<LinkTarget>)>, AppError> {
+        let has_link = |record: &RecordView| !record.is_taken_back() && record.links().iter().any(is_wanted);
+        let evidence = self.all_of(person, RecordKind::Evidence, &has_link, place).await?;
+        let targets: BTreeSet<LinkTarget> = evidence.iter().flat_map(RecordView::links).filter(is_wanted).collect();
+        let targets: Vec<LinkTarget> = targets.into_iter().collect();
+        let hidden = self.visibility.hidden_among(person, &targets).await?;
+        let void = self.notes.void_links(&targets).await?;
+        let linked = evidence.into_iter().filter_map(|record| {
+            let mut links = void.without(&record);
+            links.retain(|link| is_wanted(link) && !hidden.contains(link));
+            (!links.is_empty()).then_some((record, links))
+        });
+        Ok(linked.collect())
+    }
+
     /// These ids, and all others of their cases, with those of the amendments that are only drafted.
     ///
     /// INVARIANT: no reference is followed to a record that the person may not know of.

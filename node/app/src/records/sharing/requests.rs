@@ -212,7 +212,7 @@ impl RecordSharing {
             // INVARIANT: a record that no partner can see is not reported as shared.
             if ids.iter().any(|id| !unseen.contains_key(id)) {
                 seeing.push(party);
-                partly.extend(PartlyHidden::new(party, &unseen.into_keys().collect::<Vec<_>>()));
+                partly.extend(PartlyHidden::by_cause(party, &unseen));
             } else if all.contains(&NoAccess::HeldBack) {
                 held_back.push(party);
             } else {

@@ -1,12 +1,15 @@
-//! What partners have sent and recalled lately.
+//! What partners have sent, corrected, retracted and recalled lately.
 
-use std::collections::BTreeSet;
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
 
+use comity_core::list::{EntryId, entry_of_proposal};
 use comity_core::messages::news::{DAY_MICROS, NEWS_DAYS, NewsEvent, NewsKind};
 use comity_core::records::document::{ReadBody, Title};
 use comity_core::sharing::view::{Change, ViewName};
-use comity_core::{RecordId, RecordKind, SpiffeId, Timestamp};
+use comity_core::{MemberId, RecordId, RecordKind, SpiffeId, Timestamp};
 use comity_store::copies::{LIST_MAX_ROWS, StoredCopy};
+use comity_store::records::markings::{EndsOfCopy, MarkedVersion};
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
@@ -22,8 +25,20 @@ impl RecordVisibility {
     /// INVARIANT: only what the person may know counts towards the limit, so hidden records change nothing in the answer.
     #[boxed]
     pub(crate) async fn arrivals(&self, person: &SpiffeId, now: Timestamp) -> Result<(Vec<NewsEvent>, bool), AppError> {
-        let since = now.as_micros().saturating_sub(NEWS_DAYS * DAY_MICROS);
-        let (mut events, mut recalls) = (self.new_copies(person, since).await?, self.new_recalls(person, since).await?);
+        let since = Timestamp::from_micros(now.as_micros() - NEWS_DAYS * DAY_MICROS).unwrap_or(now);
+        let ends = self.store.markings().ends_since(since).await.map_err(InternalError::Store)?;
+        let mut records = self.new_copies(person, since).await?;
+        records.extend(ends.keys());
+        let mut events = Vec::new();
+        for records in Vec::from_iter(records).chunks(LIST_MAX_ROWS) {
+            events.extend(self.changes_of(person, records, &ends).await?);
+        }
+        events.retain(|event| event.time >= since);
+        events.sort_by_key(|event| Reverse(event.time));
+        // A node of 0.8.0 can refuse one request twice.
+        let mut refused_requests = BTreeSet::new();
+        events.retain(|event| event.kind != NewsKind::DelistingRefused || refused_requests.insert(event.record));
+        let mut recalls = self.new_recalls(person, since).await?;
         let is_incomplete = events.len() > EVENTS_MAX || recalls.len() > EVENTS_MAX;
         events.truncate(EVENTS_MAX);
         recalls.truncate(EVENTS_MAX);
@@ -31,9 +46,27 @@ impl RecordVisibility {
         Ok((events, is_incomplete))
     }
 
-    async fn new_copies(&self, person: &SpiffeId, since: i64) -> Result<Vec<NewsEvent>, AppError> {
-        let (mut events, mut below) = (Vec::new(), None);
-        let mut refused_requests = BTreeSet::new();
+    /// When the first version of a corrected copy came, among those that the person is cleared for. `None` for an own
+    /// record, and if they can know of no other version.
+    ///
+    /// # Errors
+    /// The store cannot be read.
+    #[boxed]
+    pub async fn first_received(&self, person: &SpiffeId, record: RecordId) -> Result<Option<Timestamp>, AppError> {
+        if record.originator() == self.members.member() {
+            return Ok(None);
+        }
+        let history = self.marking_history(record).await?;
+        let cleared = self.cleared_versions(person, record, &history);
+        let is_corrected = cleared.array_windows().any(|[earlier, later]| earlier.version != later.version);
+        Ok(cleared.first().filter(|_| is_corrected).map(|first| first.since))
+    }
+
+    /// The newest copies that the person may see, and that have come since a time.
+    async fn new_copies(&self, person: &SpiffeId, since: Timestamp) -> Result<BTreeSet<RecordId>, AppError> {
+        let mut found = BTreeSet::new();
+        let mut events = 0;
+        let mut below = None;
         loop {
             let copies = self.store.copies().list(None, below, LIST_MAX_ROWS).await.map_err(InternalError::Store)?;
             let is_last = copies.len() < LIST_MAX_ROWS;
@@ -43,25 +76,60 @@ impl RecordVisibility {
                 if !self.may_see_copy(person, &copy) {
                     continue;
                 }
-                // Copies are in the order of their first arrival, so those that follow an old one are old, too.
-                if copy.received.as_micros() < since || events.len() > EVENTS_MAX {
-                    return Ok(events);
+                // Copies are in the order of their first arrival, so those that follow an old one came first earlier.
+                if copy.received < since || events > EVENTS_MAX {
+                    return Ok(found);
                 }
-                let (member, at) = (copy.record.originator(), copy.received);
-                let event = |(kind, id)| NewsEvent { record: Some(id), ..NewsEvent::new(kind, Some(member), at) };
-                // A node of 0.8.0 can refuse one request twice.
-                let is_new = |(kind, id): &(NewsKind, RecordId)| {
-                    *kind != NewsKind::DelistingRefused || refused_requests.insert(*id)
-                };
-                events.extend(meaning(copy).filter(is_new).map(event));
+                found.insert(copy.record);
+                events += usize::from(meaning(copy).is_some());
             }
             if is_last {
-                return Ok(events);
+                return Ok(found);
             }
         }
     }
 
-    async fn new_recalls(&self, person: &SpiffeId, since: i64) -> Result<Vec<NewsEvent>, AppError> {
+    /// The last event of each of these records that the person may know.
+    ///
+    /// INVARIANT: a version that they are not cleared for ends the one before it as a retraction does, and says no more.
+    async fn changes_of(
+        &self,
+        person: &SpiffeId,
+        records: &[RecordId],
+        ends: &BTreeMap<RecordId, EndsOfCopy>,
+    ) -> Result<Vec<NewsEvent>, AppError> {
+        let mut copies = BTreeMap::new();
+        for copy in self.store.copies().get_many(records).await.map_err(InternalError::Store)? {
+            let copy = ReceivedCopy::read(without_long_text(copy))?;
+            copies.extend(self.may_see_copy(person, &copy).then_some((copy.record, copy)));
+        }
+        let mut events = Vec::new();
+        for (record, history) in self.store.markings().histories(records).await.map_err(InternalError::Store)? {
+            let cleared = self.cleared_versions(person, record, &history);
+            if let Some(copy) = copies.remove(&record) {
+                let entry = self.entry_of_refusal(&copy);
+                events.extend(event_of_copy(copy, &cleared).map(|event| NewsEvent { entry, ..event }));
+            } else if let Some(ended) = cleared.last().and_then(|last| ends.get(&record)?.get(&last.since))
+                && !self.is_recalled(record).await?
+            {
+                events.push(event(NewsKind::Unavailable, record, record.originator(), *ended));
+            }
+        }
+        Ok(events)
+    }
+
+    /// The entry that stays on the list, if a copy is the refusal to delist it.
+    fn entry_of_refusal(&self, copy: &ReceivedCopy) -> Option<EntryId> {
+        let ReadBody::DelistingRefusal(refusal) = copy.body.clone()?.upgraded() else { return None };
+        self.consensus.read(|list| entry_of_proposal(list, refusal.about).cloned())
+    }
+
+    /// A recall is news of its own, for everybody who was cleared for a version.
+    async fn is_recalled(&self, record: RecordId) -> Result<bool, AppError> {
+        Ok(!self.store.received_recalls().list(Some(record), 1).await.map_err(InternalError::Store)?.is_empty())
+    }
+
+    async fn new_recalls(&self, person: &SpiffeId, since: Timestamp) -> Result<Vec<NewsEvent>, AppError> {
         let (mut events, mut after) = (Vec::new(), None);
         loop {
             let recalls = self.store.received_recalls().list_after(after, LIST_MAX_ROWS).await;
@@ -69,12 +137,11 @@ impl RecordVisibility {
             let is_last = recalls.len() < LIST_MAX_ROWS;
             after = recalls.last().map(|recall| recall.recall);
             for recall in recalls {
-                if recall.received.as_micros() < since || events.len() > EVENTS_MAX {
+                if recall.received < since || events.len() > EVENTS_MAX {
                     return Ok(events);
                 }
                 if self.may_know_recall(person, &recall).await? {
-                    let event = NewsEvent::new(NewsKind::Recalled, Some(recall.origin), recall.received);
-                    events.push(NewsEvent { record: Some(recall.recall), ..event });
+                    events.push(event(NewsKind::Recalled, recall.recall, recall.origin, recall.received));
                 }
             }
             if is_last {
@@ -82,6 +149,22 @@ impl RecordVisibility {
             }
         }
     }
+}
+
+fn event(kind: NewsKind, record: RecordId, member: MemberId, at: Timestamp) -> NewsEvent {
+    NewsEvent { record: Some(record), ..NewsEvent::new(kind, Some(member), at) }
+}
+
+/// `cleared` are the versions that the reader is cleared for, the oldest first.
+fn event_of_copy(copy: ReceivedCopy, cleared: &[&MarkedVersion]) -> Option<NewsEvent> {
+    let record = copy.record;
+    let received = copy.received;
+    let before = cleared.iter().rfind(|version| version.since < received);
+    if before.is_some_and(|before| before.version != copy.discover.version) {
+        let first_received = cleared.first().map(|first| first.since);
+        return Some(NewsEvent { first_received, ..event(NewsKind::Corrected, record, record.originator(), received) });
+    }
+    meaning(copy).map(|(kind, about)| event(kind, about, record.originator(), received))
 }
 
 /// The text of a shared record is not needed, and parsing it takes most of the time.
@@ -132,3 +215,7 @@ fn meaning(copy: ReceivedCopy) -> Option<(NewsKind, RecordId)> {
         | Title::Recall { .. } => None,
     }
 }
+
+#[cfg(test)]
+#[path = "arrivals_tests.rs"]
+mod tests;

@@ -123,9 +123,25 @@ impl RecordVisibility {
         person: &SpiffeId,
         record: RecordId,
     ) -> Result<Option<VersionId>, AppError> {
+        let history = self.marking_history(record).await?;
+        Ok(self.cleared_versions(person, record, &history).last().map(|it| it.version))
+    }
+
+    /// When the first version of a record was written or received that a person is cleared for.
+    pub(crate) async fn first_known(&self, person: &SpiffeId, record: RecordId) -> Result<Option<Timestamp>, AppError> {
+        let history = self.marking_history(record).await?;
+        Ok(self.cleared_versions(person, record, &history).first().map(|version| version.since))
+    }
+
+    pub(super) fn cleared_versions<'a>(
+        &self,
+        person: &SpiffeId,
+        record: RecordId,
+        history: &'a [MarkedVersion],
+    ) -> Vec<&'a MarkedVersion> {
         let is_cleared =
-            |it: &MarkedVersion| self.policies.is_cleared(person, record.originator(), &it.marking, it.since);
-        Ok(self.marking_history(record).await?.into_iter().rfind(is_cleared).map(|it| it.version))
+            |it: &&MarkedVersion| self.policies.is_cleared(person, record.originator(), &it.marking, it.since);
+        history.iter().filter(is_cleared).collect()
     }
 
     pub(crate) async fn marking_history(&self, record: RecordId) -> Result<Vec<MarkedVersion>, AppError> {

@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 use comity_client::changes::differences;
 use comity_client::signing::ToSign;
 use comity_client::{Coded, TabledText};
-use comity_core::RecordId;
 use comity_core::approvals::action::{ActKind, Action, CommandAction, PinsAction};
 use comity_core::approvals::approval::{CautionCode, Details, RecordDetails};
 use comity_core::records::document::Document;
@@ -15,11 +14,12 @@ use comity_core::sharing::obstacle::Obstacle;
 use comity_core::sharing::release;
 use comity_core::sharing::release_preview::ReleasePreview;
 use comity_core::values::code::Code as _;
+use comity_core::{RecordId, RecordKind};
 use serde_json::Value;
 
 use super::stated::stated_texts;
 use super::withheld::SentToParties;
-use super::{documents, dossier, policies, recall, widening};
+use super::{correction, documents, dossier, policies, recall, widening};
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Change, Fact, Row, Table, Tone, facts_of};
@@ -47,6 +47,7 @@ texts! { pub(crate) struct Words {
     not_allowed: "Your ministry’s policy for this partner does not allow it. Your policy officer can change it.", "La politique de votre ministère pour ce partenaire ne le permet pas. Votre responsable des politiques peut la modifier.";
     discover: "that it exists, and its marking", "son existence et son marquage";
     read: "the text, without its sources", "le texte, sans ses sources";
+    read_message: "the text", "le texte";
     read_assessment: "the text with your assessment, without your sources", "le texte avec votre évaluation, sans vos sources";
     read_all: "the text with your assessment and your sources", "le texte avec votre évaluation et vos sources";
     read_sources: "the text with its sources", "le texte avec ses sources";
@@ -196,6 +197,9 @@ fn change(language: Language, details: &Details) -> Option<Change> {
     if let Some(amendment) = details.amendment() {
         return Some(TextChange::of(language, &amendment).table(words.changes));
     }
+    if let Some(correction) = details.action.correction() {
+        return Some(correction::change(language, words.changes, correction.record, before, after));
+    }
     if before.is_none() && change.public_parts().1.is_some() {
         return None;
     }
@@ -272,6 +276,7 @@ fn reaches(language: Language, details: &Details, proposals: &[(RecordId, Propos
             Some(release::ReleaseLevel::Discover) => Cell::from(words.discover),
             // The texts of a decided approval may be gone.
             level if records == 0 => Cell::from(partners::sees(language, reached.record, level.into())),
+            Some(_) if reached.record.kind() == RecordKind::Opinion => Cell::from(words.read_message),
             Some(release::ReleaseLevel::Read) if has_assessment => Cell::from(words.read_assessment),
             Some(release::ReleaseLevel::Read) => Cell::from(words.read),
             Some(release::ReleaseLevel::ReadSources) if has_assessment => Cell::from(words.read_all),

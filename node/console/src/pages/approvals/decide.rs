@@ -28,6 +28,8 @@ texts! { struct Words {
     set_approved: "Approved. The result of each item is below: {}", "Approuvé. Le résultat de chaque élément figure ci-dessous : {}";
     set_running: "Approved. It is being carried out, and will continue if you leave this page: {}", "Approuvé. L’exécution est en cours et se poursuivra si vous quittez cette page : {}";
     no_effect: "Approved, but it had no effect: {}", "Approuvé, mais sans effet : {}";
+    partly: "Approved, but only partly sent. What stayed behind, and why, is below: {}",
+        "Approuvé, mais transmis en partie seulement. Ce qui a été retenu figure ci-dessous, avec le motif : {}";
     blocked: "Approved, but not sent, for the reason below: {}", "Approuvé, mais non transmis, pour le motif indiqué ci-dessous : {}";
 } }
 
@@ -70,12 +72,15 @@ pub(super) async fn decide(context: &RequestContext) -> Result<Done, Problem> {
     let has_no_effect = matches!(outcome, Some(Outcome::VoteNotCounted { .. } | Outcome::ShareExpired { .. }));
     let is_blocked =
         matches!(outcome, Some(Outcome::Shared { parties, denied, .. }) if parties.is_empty() && !denied.is_empty());
+    let is_partly_sent =
+        matches!(outcome, Some(Outcome::Shared { partly, denied, .. }) if !partly.is_empty() || !denied.is_empty());
     // The page of the approval says why.
     let (start, own) = ("/".to_owned(), format!("/approvals/{id}"));
     let (to, text) = match approval.state {
         ApprovalState::Done if approval.set.is_some() => (own, words.set_approved),
         ApprovalState::Running if approval.set.is_some() => (own, words.set_running),
         ApprovalState::Done if is_blocked => (own, words.blocked),
+        ApprovalState::Done if is_partly_sent => (own, words.partly),
         ApprovalState::Done if has_no_effect => (own, words.no_effect),
         ApprovalState::Done if matches!(outcome, Some(Outcome::Recalled { tabling: Some(_), .. })) => {
             (own, words.recalled_while_tabled)

@@ -31,6 +31,8 @@ texts! { struct Words {
     request_id: "Delisting request", "Demande de radiation";
     reason: "Reason", "Motif";
     proposal: "Proposal", "Proposition";
+    see_proposal: "See the proposal", "Voir la proposition";
+    see_request: "See the request", "Voir la demande";
     marking: "Marking", "Marquage";
 } }
 
@@ -46,7 +48,7 @@ pub(super) fn section(
     let kind = document.as_ref().map_or(record.kind, Document::kind);
     let ending = |about: RecordId, marking: &Marking| {
         [
-            Fact::new(words.proposal, Cell::link(about.to_string(), format!("/proposals/{about}"))),
+            Fact::new(words.proposal, Cell::link(words.see_proposal, format!("/proposals/{about}"))),
             Fact::new(words.marking, Cell::marking(marking.to_string())),
         ]
     };
@@ -65,7 +67,7 @@ pub(super) fn section(
             facts.into_iter().chain(note).chain(ending(request.about, &request.marking)).collect()
         }
         Some(Document::DelistingRefusal(refusal)) => {
-            let request = Cell::link(refusal.request.to_string(), format!("/requests/{}", refusal.request));
+            let request = Cell::link(words.see_request, format!("/requests/{}", refusal.request));
             let facts = [
                 Fact::new(words.what, words.refusal),
                 Fact::new(words.request_id, request),
@@ -111,18 +113,23 @@ fn in_words(language: Language, mut fact: Fact) -> Fact {
         if group == "about" && text.parse::<RecordId>().is_ok_and(|id| id.kind() == RecordKind::Proposal) {
             value.to = format!("/proposals/{text}");
         }
-        value.text = match group {
-            // The title of the approval names the use.
-            "purpose" => Purpose::from_text(&text).text,
-            "releasable_to" | "country" | "to" => language.member(&text).to_owned(),
-            "date" | "at" | "until" => match text.parse() {
-                Ok(instant) => language.end(Some(instant)),
-                Err(_) => language.written_date(&text),
-            },
-            _ => language.known_term(group, &text).map_or(text, str::to_owned),
-        };
+        value.text = value_in_words(language, group, text);
     }
     fact.with_translated_label(language)
+}
+
+/// Replaces a code, a country or a date in the field `group` by words.
+pub(super) fn value_in_words(language: Language, group: &str, text: String) -> String {
+    match group {
+        // The title of the approval names the use.
+        "purpose" => Purpose::from_text(&text).text,
+        "releasable_to" | "country" | "to" => language.member(&text).to_owned(),
+        "date" | "at" | "until" => match text.parse() {
+            Ok(instant) => language.end(Some(instant)),
+            Err(_) => language.written_date(&text),
+        },
+        _ => language.known_term(group, &text).map_or(text, str::to_owned),
+    }
 }
 
 #[cfg(test)]

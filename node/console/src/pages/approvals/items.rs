@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use askama::Template;
-use comity_client::answer::{Approval, ApprovalState, BatchItem, ItemState};
+use comity_client::answer::{Approval, ApprovalState, Background, BatchItem, ItemState};
 use comity_core::Role;
 use comity_core::approvals::approval::{ApprovalId, Details};
 use comity_core::list::EntryId;
@@ -13,9 +13,10 @@ use super::{cautions, item_words};
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
-use crate::layout::parts::{Caution, Cell, Form, NextPage};
+use crate::layout::parts::{Caution, Cell, Form, NextPage, Table};
 use crate::list::consequences;
 use crate::messages::problem::Problem;
+use crate::pages::background;
 use crate::records::links::name_links;
 use crate::records::translations;
 use crate::server::request_context::RequestContext;
@@ -59,6 +60,7 @@ struct ItemText {
     result: Option<Cell>,
     /// What the rules would do with it. Empty unless it is about a delisting.
     effect: String,
+    background: Option<Table>,
     content: ApprovalContent,
     can_strike: bool,
     is_struck: bool,
@@ -135,7 +137,9 @@ pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Proble
     let mut texts: Vec<ItemText> =
         items.iter().map(|item| text(context, &approval, item, &struck)).collect::<Result<_, _>>()?;
     name_links(context, texts.iter_mut().flat_map(|text| &mut text.content.cases).collect()).await?;
-    for (text, item) in texts.iter_mut().zip(&items) {
+    let backgrounds = Box::pin(Background::of_items(context.node(), &approval, &items)).await?;
+    for ((text, item), background) in texts.iter_mut().zip(&items).zip(&backgrounds) {
+        text.background = background.as_ref().map(|it| background::table(context.language, it));
         let entry = item.details.as_ref().and_then(entry_of);
         translations::mark_outdated(context, Vec::from_iter(&mut text.content.cases), entry.as_ref()).await?;
     }
@@ -164,6 +168,7 @@ pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Proble
     };
     let markings = items.iter().map(|item| HighestMarking::within(item.details_json.as_ref()));
     let marking = markings.fold(HighestMarking::of_approvals([&approval]), |all, one| all.and(&one));
+    let marking = marking.and(&background::marking(backgrounds.iter().flatten()));
     PageContent::new(context.approval(&approval).await, marking, &content)
 }
 
@@ -198,6 +203,7 @@ fn text(
         } else {
             fill(Words::of(language).effect, &[&consequences::in_words(language, &item.consequences)])
         },
+        background: None,
         content: ApprovalContent::new(context, &source, 3)?,
         can_strike: is_waiting && can_strike(context, approval),
         is_struck: struck.contains(&item.number),

@@ -37,6 +37,7 @@ texts! { struct Words {
         "La demande {} le dépose : son scrutin peut s’ouvrir. Faites-la refuser, ou retirez le scrutin.";
     shared: "Shared with {}, as far as your policies allow.", "Partagé avec {}, dans la mesure où vos politiques le permettent.";
     shared_with_nobody: "No partner has received it yet.", "Aucun partenaire ne l’a encore reçu.";
+    withheld_because: "{} Reason: {}.", "{} Motif : {}.";
     partly: "Withheld from {}: {}.", "Documents non communiqués pour {} : {}.";
     and_more: "{} and {} more", "{} et {} de plus";
     denied: "Your sharing policy blocks it for {}. Ask your policy officer to review the policy.", "Votre politique de partage en bloque la communication pour {}. Demandez à votre responsable des politiques de la réexaminer.";
@@ -296,11 +297,12 @@ const fn choice_text(words: &Words, choice: Choice) -> &'static str {
     }
 }
 
-fn partly_hidden(language: Language, PartlyHidden { party, records, more }: &PartlyHidden) -> String {
+fn partly_hidden(language: Language, PartlyHidden { party, records, more, cause }: &PartlyHidden) -> String {
     let words = Words::of(language);
     let records = records.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
     let records = if *more == 0 { records } else { fill(words.and_more, &[&records, &more.to_string()]) };
-    fill(words.partly, &[&language.the(party.as_str()), &records])
+    let withheld = fill(words.partly, &[&language.the(party.as_str()), &records]);
+    cause.map_or(withheld.clone(), |cause| fill(words.withheld_because, &[&withheld, &language.no_access(cause)]))
 }
 
 #[cfg(test)]

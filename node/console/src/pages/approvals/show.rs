@@ -1,7 +1,7 @@
 //! One approval: the exact change, its readers, and the form for the decision.
 
 use askama::Template;
-use comity_client::answer::{Approval, ApprovalState, DelistingRequest};
+use comity_client::answer::{Approval, ApprovalState, Background, DelistingRequest};
 use comity_core::approvals::action::Act;
 use comity_core::approvals::approval::ApprovalKind;
 
@@ -17,7 +17,7 @@ use crate::layout::parts::{Cell, Fact, Item, NextPage, Table};
 use crate::list::consequences;
 use crate::list::side_by_side::SideBySide;
 use crate::messages::problem::Problem;
-use crate::pages::{requests, review_reasons};
+use crate::pages::{background, requests, review_reasons};
 use crate::records::links::name_links;
 use crate::records::translations;
 use crate::server::request_context::RequestContext;
@@ -44,6 +44,7 @@ struct ApprovalPage {
     tone: &'static str,
     /// One page of what its dossier omits.
     omissions: Option<Table>,
+    background: Option<Table>,
     merger: Option<SideBySide>,
     reasons: Option<review_reasons::ReviewReasonsPart>,
     content: ApprovalContent,
@@ -99,7 +100,10 @@ pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Proble
     let merger = Box::pin(SideBySide::of_merger(context, approval.pending_motion())).await?;
     let reasons = Box::pin(review_reasons::ReviewReasonsPart::of_approval(context, &approval)).await?;
     marking = reasons.iter().fold(marking, |marking, reasons| marking.and(&reasons.marking));
+    let background = Box::pin(Background::of_approval(context.node(), &approval)).await?;
+    marking = marking.and(&background::marking(&background));
     let mut page = ApprovalPage {
+        background: background.map(|it| background::table(language, &it)),
         merger,
         reasons,
         words,

@@ -36,6 +36,12 @@ texts! { struct Words {
         "La mise en attente de votre État prend fin, et il ne pourra pas en demander d’autre.";
     object_note: "Your state blocks the motion.", "Votre État bloque la proposition.";
     withdraw_note: "Your state takes its motion back.", "Votre État renonce à sa proposition.";
+    withdrawal: "once a colleague has approved it, the ballot ends for all states. They are given no reason.",
+        "après l’approbation d’un collègue, le scrutin prend fin pour tous les États. Aucun motif ne leur est donné.";
+    for_good: "The proposal is withdrawn for good: it can no longer be edited, shared or tabled.",
+        "La proposition est définitivement retirée : elle ne pourra plus être modifiée, partagée ni déposée.";
+    no_reason: "This answer is sent without a reason. Delete the text, or choose another answer.",
+        "Cette réponse est transmise sans motif. Effacez le texte, ou choisissez une autre réponse.";
     extend: "Agree to extend the hold {}", "Accepter de prolonger la mise en attente {}";
     extend_note: "A hold can be extended once, if more than half of the other states agree.", "Une mise en attente peut être prolongée une fois, avec l’accord de plus de la moitié des autres États.";
     object: "Object", "Faire objection";
@@ -51,40 +57,52 @@ texts! { struct Words {
     as_of_now: "Under each answer is what the rules would do with it now. This can change as other states answer, so your approver will see it again, up to date.", "Sous chaque réponse figure l’effet que les règles lui donneraient à cet instant. Il peut évoluer avec les réponses des autres États : il sera recalculé pour l’approbateur.";
 } }
 
-/// The form with the answers.
+const WITHDRAW: &str = "withdraw";
+
+/// The forms with the answers. At least one is there.
 pub(super) struct AnswerForm {
     pub(super) title: String,
     /// The current vote. Empty if there is none.
     pub(super) current_vote: String,
-    pub(super) ask: CompleteForm,
+    pub(super) ask: Option<CompleteForm>,
+    /// For the proposer. It is a form of its own, because a withdrawal has no reason.
+    pub(super) withdrawal: Option<CompleteForm>,
 }
 
-/// The form with the answers that are possible for this person. The node decides whether an answer is accepted.
+/// The forms with the answers that are possible for this person. The node decides whether an answer is accepted.
 pub(super) fn offer(context: &RequestContext, ballot: &Ballot) -> Option<AnswerForm> {
     let (language, words, own) = (context.language, Words::of(context.language), context.person.member);
     if !ballot.is_open() || context.person.role != Role::Operator {
         return None;
     }
-    let choices = choices(language, ballot, own, |found| found.beside(&ballot.if_unanswered));
+    let mut choices = choices(language, ballot, own, |found| found.beside(&ballot.if_unanswered));
+    let can_withdraw = choices.pop_if(|last| last.value == WITHDRAW).is_some();
     let vote = ballot.vote_of(own);
     let (sentence, reason_hint) = if ballot.silence.is_some() {
         (words.second_or_notice, words.silence_reason_hint)
     } else {
         (words.second, words.vote_reason_hint)
     };
-    if choices.is_empty() {
-        return None;
-    }
-    let items = vec![
-        context.choices("choice", words.choice, choices).hint(words.as_of_now).into(),
-        context.field("reason", words.reason).hint(reason_hint).rows(3).into(),
-    ];
-    let form = context.form_to(&format!("/ballots/{}", ballot.id));
-    let ask = CompleteForm::new(form, items, Confirm::new(language, sentence, words.send));
-    Some(AnswerForm {
+    let form = || context.form_to(&format!("/ballots/{}", ballot.id));
+    let ask = (!choices.is_empty()).then(|| {
+        let items = vec![
+            context.choices("choice", words.choice, choices).hint(words.as_of_now).into(),
+            context.field("reason", words.reason).hint(reason_hint).rows(3).into(),
+        ];
+        let ask = CompleteForm::new(form(), items, Confirm::new(language, sentence, words.send));
+        if vote.is_some() { ask.hidden("correct", "yes") } else { ask }
+    });
+    let withdrawal = can_withdraw.then(|| {
+        let for_good = if ballot.proposal.is_some() { words.for_good } else { "" };
+        let sentence = format!("{} {for_good}", words.withdrawal);
+        let confirm = Confirm::new(language, sentence.trim_end(), words.withdraw).warning();
+        CompleteForm::new(form(), Vec::new(), confirm).hidden("choice", WITHDRAW)
+    });
+    (ask.is_some() || withdrawal.is_some()).then(|| AnswerForm {
         title: fill(words.title, &[&language.of_state(own.as_str())]),
         current_vote: vote.map(|it| fill(words.current_vote, &[choice_name(language, it.choice)])).unwrap_or_default(),
-        ask: if vote.is_some() { ask.hidden("correct", "yes") } else { ask },
+        ask,
+        withdrawal,
     })
 }
 
@@ -144,7 +162,7 @@ fn answers(language: Language, ballot: &Ballot, own: MemberId) -> Vec<(BallotAns
         }
     }
     if ballot.proposer == own {
-        add(BallotAnswer::Withdraw, "withdraw", words.withdraw, words.withdraw_note);
+        add(BallotAnswer::Withdraw, WITHDRAW, words.withdraw, words.withdraw_note);
     }
     answers
 }
@@ -156,6 +174,9 @@ pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
     if matches!(chosen, "hold" | "object") && reason.is_empty() {
         return Err(Problem::field("reason", words.why));
     }
+    if !reason.is_empty() && (matches!(chosen, "notice" | "lift" | WITHDRAW) || chosen.starts_with("extend-")) {
+        return Err(Problem::field("reason", words.no_reason));
+    }
     let correct = context.typed("correct") == "yes";
     let action = match chosen {
         "notice" => return acknowledge(context, ballot).await,
@@ -165,7 +186,7 @@ pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
         "hold" => BallotAction::Hold { reason },
         "lift" => BallotAction::LiftHold,
         "object" => BallotAction::Object { reason },
-        "withdraw" => BallotAction::Withdraw,
+        WITHDRAW => BallotAction::Withdraw,
         _ => match chosen.strip_prefix("extend-").and_then(|holder| holder.parse().ok()) {
             Some(holder) => BallotAction::ExtendHold { holder },
             None => return Err(Problem::field("choice", words.choose)),

@@ -3,8 +3,9 @@
 use std::collections::HashMap;
 
 use askama::Template;
-use comity_client::answer::{Ballot, BallotFilter, Consequences, Entry};
+use comity_client::answer::{Background, Ballot, BallotFilter, Consequences, Entry};
 use comity_client::{TabledCommand, TabledText};
+use comity_core::approvals::background::case_of_motion;
 use comity_core::list::consolidated_text::{Amendment, ConsolidatedText};
 use comity_core::list::{self, EntryId, Motion};
 use comity_core::records::proposal::PublicPart;
@@ -22,6 +23,7 @@ use crate::layout::parts::{Cell, Choice, Fact};
 use crate::list::text_change::{self, TextChange};
 use crate::messages::problem::Problem;
 use crate::pages::approvals::cautions::cautions;
+use crate::pages::background;
 use crate::records::case::translation_label;
 use crate::records::summary::{self, Excerpt};
 use crate::records::translations;
@@ -100,6 +102,9 @@ pub(super) async fn brief(context: &RequestContext) -> Result<PageContent, Probl
     let (mut ballot, tabled) = read(context).await?;
     let marking = names::from_proposals(context, std::slice::from_mut(&mut ballot)).await?;
     let texts = texts_of(context, std::slice::from_ref(&tabled)).await?;
+    let decided = if ballot.is_open() { case_of_motion(tabled.motion()) } else { Vec::new() };
+    let bearing = Box::pin(Background::of_case(context.node(), decided)).await?;
+    let marking = marking.and(&background::marking(&bearing));
     let mut sought = Vec::new();
     if let TabledText::Subject(part) = tabled.text() {
         sought.extend(part.measures.iter().map(|measure| language.term("imposes", measure.kind.as_str())));
@@ -114,6 +119,7 @@ pub(super) async fn brief(context: &RequestContext) -> Result<PageContent, Probl
         comes,
         stays,
         Fact::several(words.sought, sought),
+        bearing.and_then(|bearing| background::fact(language, &bearing)),
         Some(Fact::new(words.proposer, language.member(ballot.proposer.as_str()))),
         Some(Fact::new(words.rule, rule(language, &ballot))),
         Fact::several(words.positions, positions),

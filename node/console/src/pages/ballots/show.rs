@@ -1,8 +1,9 @@
 //! One ballot: its next step, its motion, and each member's answer.
 
 use askama::Template;
-use comity_client::answer::{Ballot, BallotState, Consequences, Entry};
+use comity_client::answer::{Background, Ballot, BallotState, Consequences, Entry};
 use comity_client::{Coded, TabledText};
+use comity_core::approvals::background::case_of_motion;
 use comity_core::list::consolidated_text::Amendment;
 use comity_core::list::{Consequence, Motion};
 use comity_core::records::proposal::PublicPart;
@@ -19,6 +20,7 @@ use crate::list::side_by_side::SideBySide;
 use crate::list::text_change::TextChange;
 use crate::messages::problem::Problem;
 use crate::pages::approvals::cautions::cautions;
+use crate::pages::background;
 use crate::records::case::Case;
 use crate::records::links::name_links;
 use crate::records::translations;
@@ -56,6 +58,8 @@ texts! { struct Words {
     now_note: "The latest time that most states’ servers have confirmed. Deadlines go by it.",
         "Dernière heure confirmée par les serveurs de la majorité des États. Elle fait foi pour les délais.";
     erased: "The tabled text has been erased in every state.", "Le texte déposé a été effacé dans tous les États.";
+    statement_erased: "This ballot has left the entry as it was. Only the reasons given for the motion were erased.",
+        "Ce scrutin a laissé l’inscription inchangée. Seuls les motifs donnés à l’appui de la motion ont été effacés.";
     caption: "Ballot", "Scrutin";
     case: "Case", "Dossier";
     open_case: "Open the case", "Ouvrir le dossier";
@@ -79,6 +83,7 @@ struct BallotPage {
     statement: String,
     /// Empty if there is a text.
     without_text: &'static str,
+    background: Option<Table>,
     changes: Option<Change>,
     merger: Option<SideBySide>,
     exactly: Vec<Fact>,
@@ -114,7 +119,11 @@ pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Proble
     let states = ballot.electorate.iter().map(|member| {
         vec![Cell::from(language.member(member.as_str())), position::of_member(language, &ballot, *member)]
     });
+    let decided = if ballot.is_open() { case_of_motion(tabled.motion()) } else { Vec::new() };
+    let background = Box::pin(Background::of_case(context.node(), decided)).await?;
+    let marking = marking.and(&background::marking(&background));
     let page = BallotPage {
+        background: background.map(|it| background::table(language, &it)),
         words,
         next_title: if ballot.is_open() { words.next } else { words.result },
         next: what_is_next(language, &ballot),
@@ -133,6 +142,7 @@ pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Proble
             TabledText::Subject(_) | TabledText::Statement(_) => "",
             TabledText::Missing if ballot.is_open() => words.no_text,
             TabledText::Missing if ballot.state == BallotState::Adopted => words.erased_or_missing,
+            TabledText::Missing if matches!(tabled.motion(), Motion::Delist { .. }) => words.statement_erased,
             TabledText::Missing => words.erased,
         },
         case,

@@ -36,7 +36,6 @@ pub(super) struct CaseFile {
     pub(super) evidence: Vec<Record>,
     /// The incidents that the case's evidence links to.
     pub(super) incidents: Vec<Record>,
-    /// The oldest first.
     pub(super) opinions: Vec<Record>,
     pub(super) requests: Vec<DelistingRequest>,
     /// The newest first.
@@ -112,7 +111,6 @@ impl CaseFile {
         if let Some(entry) = &number {
             file.reviews = ReviewReasons::of_entry(node, entry).await?;
         }
-        file.opinions.sort_by_key(Record::write_time);
         Ok(file)
     }
 

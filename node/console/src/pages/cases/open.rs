@@ -1,11 +1,11 @@
 //! What is open on a case: the reader's own tasks first, then what waits for colleagues and for other states.
 
-use comity_client::answer::{Ballot, DelistingRequest, DelistingState, Record, RecordState, Task, Tasks};
+use comity_client::answer::{Ballot, DelistingRequest, DelistingState, Task, Tasks};
 use comity_core::messages::task::TaskKind;
-use comity_core::records::document::{Stance, Title};
 
 use super::advice::Advice;
 use super::file::CaseFile;
+use crate::approvals::act::party_names;
 use crate::language::texts::{fill, texts};
 use crate::language::{Language, capitalised};
 use crate::layout::parts::Cell;
@@ -149,8 +149,8 @@ fn of_colleague(context: &RequestContext, file: &CaseFile, task: &Task, said: Se
             let text = if file.entry.is_some() { words.amendment } else { words.draft };
             (link(text, title).note(&said.note), words.operator.to_owned())
         }
-        (Some(TaskKind::AnswerQuestion { asker, .. }), _) => {
-            (link(words.asked, language.member(asker.as_str())), words.operator.to_owned())
+        (Some(TaskKind::AnswerQuestion { askers, .. }), _) => {
+            (link(words.asked, &party_names(language, askers)), words.operator.to_owned())
         }
         (Some(TaskKind::WithdrawRequest), Some(author)) => (link(words.overtaken, &said.act), author),
         (Some(TaskKind::ContinueSet), _) => (link(words.interrupted, &said.act), words.approver.to_owned()),
@@ -191,16 +191,10 @@ fn of_request(context: &RequestContext, request: &DelistingRequest) -> Option<Op
     })
 }
 
-/// The last question that the ministry has sent about a partner's proposal, unless a reply has come since.
+/// The ministry's open question about a partner's proposal.
 fn own_question(context: &RequestContext, file: &CaseFile) -> Option<OpenItem> {
     let proposal = file.proposal.filter(|id| id.originator() != context.person.member)?;
-    let is_reply = |record: &&Record| record.state == RecordState::Received;
-    let is_sent_question = |record: &Record| {
-        matches!(record.title.code, Some(Title::Opinion { stance: Stance::Question, .. }))
-            && !record.shared_with.is_empty()
-    };
-    let is_open = file.opinions.iter().rev().take_while(|record| !is_reply(record)).any(is_sent_question);
-    is_open.then(|| OpenItem {
+    file.opinions.iter().any(|record| record.is_open_question).then(|| OpenItem {
         what: Cell::link(Words::of(context.language).question, format!("/proposals/{proposal}#questions")),
         who: context.language.member(proposal.originator().as_str()).to_owned(),
         ..OpenItem::default()

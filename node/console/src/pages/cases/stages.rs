@@ -91,10 +91,7 @@ fn of_entry(language: Language, entry: &Entry) -> Vec<Stage> {
     let end = match entry.status {
         EntryStatus::Listed | EntryStatus::Unknown if states == 0 => return vec![listing(Current), measures(Ahead)],
         EntryStatus::Listed | EntryStatus::Unknown => return vec![listing(Done), measures(Current)],
-        EntryStatus::Delisted => {
-            let ground = entry.ground_at_end().map(|ground| language.term("ground", ground.as_str()));
-            Stage::new(words.delisting, Stopped).note(ground.unwrap_or_default())
-        }
+        EntryStatus::Delisted => Stage::new(words.delisting, Stopped),
         EntryStatus::Merged => Stage::new(words.merger, Stopped),
     };
     let measures = (!entry.measures.is_empty()).then(|| measures(Done));

@@ -3,7 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_client::answer::{
-    Approval, ApprovalFilter, ApprovalState, Ballot, BallotKind, BallotState, Entry, EntryStatus, Record, RecordState,
+    Approval, ApprovalFilter, ApprovalState, Ballot, BallotKind, BallotState, ConversationLine, DelistingRequest,
+    Entry, EntryStatus, Record, RecordState,
 };
 use comity_core::approvals::action::{Act, ActKind};
 use comity_core::list::Ground;
@@ -42,6 +43,7 @@ texts! { struct Words {
     annulled: "Listing annulled", "Annulation de l’inscription";
     merged: "Merged into {}", "Fusion avec {}";
     request: "Delisting request received by {}", "Demande de radiation reçue par {}";
+    refusal: "Delisting request refused by {}", "Rejet de la demande de radiation par {}";
     annulment: "Annulment tabled by {}", "Dépôt de l’annulation par {}";
     shared: "Sharing with {} approved", "Approbation du partage avec {}";
     measure: "National measure {}", "Mesure nationale {}";
@@ -86,16 +88,15 @@ pub(super) fn of(context: &RequestContext, file: &CaseFile, shares: &[Approval])
             order = order.max(entry.list_time);
             events.push((order, listing(language, entry)));
             listed = Some(order);
+            // They come before the later ballots of the same time.
+            events.extend(of_requests(language, &file.requests, order));
         }
     }
-    for request in file.requests.iter().rev().take(LINES_MAX) {
-        let text = fill(words.request, &[&language.the(request.member.as_str())]);
-        let at = request.received.to_zoned_datetime(TimeZone::UTC).ok().map(|day| day.timestamp());
-        let event = Event::new(language.day(request.received), Cell::link(text, format!("/requests/{}", request.id)));
-        events.push((at.max(listed.flatten()), event));
-    }
     if let Some(entry) = &file.entry {
-        events.extend(listed.is_none().then(|| (entry.list_time, listing(language, entry))));
+        if listed.is_none() {
+            events.push((entry.list_time, listing(language, entry)));
+            events.extend(of_requests(language, &file.requests, entry.list_time));
+        }
         // A measure has only a day, and on the day of the listing it follows that.
         let listed = listed.flatten().or(entry.list_time);
         let is_that_day = |at: Timestamp| listed.is_some_and(|listed| listed.duration_since(at).as_hours() < 24);
@@ -114,12 +115,34 @@ pub(super) fn of(context: &RequestContext, file: &CaseFile, shares: &[Approval])
 fn last_before(ballot: &Ballot, file: &CaseFile, shares: &[Approval]) -> Option<Timestamp> {
     let tabled = comity_core::Timestamp::from_jiff(ballot.table_time?);
     let proposal = file.opened.as_ref().map(|(record, _)| record).filter(|record| ballot.proposal == Some(record.id));
-    let times = (proposal.and_then(|record| record.create_time).into_iter())
+    let requests = file.requests.iter().filter(|_| ballot.kind == BallotKind::Delist);
+    let times = (proposal.and_then(Record::write_time).into_iter())
+        .chain(requests.flat_map(|request| [request.create_time, request.refuse_time]).flatten())
         .chain(shares.iter().filter_map(|approval| approval.decide_time))
         .chain(file.opinions.iter().chain(&file.evidence).filter_map(Record::write_time));
     let last = times.filter(|at| may_precede(comity_core::Timestamp::from_jiff(*at), tabled)).max();
     // An own proposal is certainly older than its ballot. A partner's can arrive later.
     last.max(proposal.filter(|record| record.state != RecordState::Received).and_then(|record| record.create_time))
+}
+
+/// The newest requests for delisting and their refusals, each at the time at which this node learned of it.
+fn of_requests(language: Language, requests: &[DelistingRequest], listed: Option<Timestamp>) -> Vec<DatedEvent> {
+    let words = Words::of(language);
+    let mut requests: Vec<&DelistingRequest> = requests.iter().collect();
+    requests.sort_by_key(|request| request.create_time);
+    let mut events = Vec::new();
+    for request in requests.iter().skip(requests.len().saturating_sub(LINES_MAX)) {
+        let link = |text, by: MemberId| {
+            Cell::link(fill(text, &[&language.the(by.as_str())]), format!("/requests/{}", request.id))
+        };
+        let received = Event::new(language.day(request.received), link(words.request, request.member));
+        events.push((request.create_time.max(listed), received));
+        if request.refuse_time.is_some() {
+            let refused = Event::new(language.time(request.refuse_time), link(words.refusal, request.proposer));
+            events.push((request.refuse_time.max(listed), refused.tone(Tone::Alarm)));
+        }
+    }
+    events
 }
 
 fn dated(language: Language, at: Option<Timestamp>, what: Cell, tone: Tone) -> DatedEvent {
@@ -180,7 +203,7 @@ fn of_measures(language: Language, entry: &Entry) -> Vec<DatedEvent> {
 /// Delisting requests and their refusals are left out.
 fn of_opinions(language: Language, opinions: &[Record]) -> Vec<DatedEvent> {
     let words = Words::of(language);
-    let text_of = |record: &Record| {
+    let text_of = |ConversationLine { record, time, .. }| {
         let Some(Title::Opinion { stance, proposal }) = &record.title.code else { return None };
         let text = match stance {
             _ if proposal.originator() == record.originator => words.answer,
@@ -189,9 +212,10 @@ fn of_opinions(language: Language, opinions: &[Record]) -> Vec<DatedEvent> {
         };
         let cell = Cell::link(fill(text, &[&from_state(language, record)]), format!("/proposals/{proposal}#questions"));
         let is_unsent = record.state != RecordState::Received && record.shared_with.is_empty();
-        Some((record.write_time(), cell.note(if is_unsent { words.unsent } else { "" })))
+        Some((time, cell.note(if is_unsent { words.unsent } else { "" })))
     };
-    let mut lines: Vec<_> = opinions.iter().filter_map(text_of).collect();
+    let first_places = Record::conversation(opinions).into_iter().filter(|line| line.reached_later.is_none());
+    let mut lines: Vec<_> = first_places.filter_map(text_of).collect();
     let earlier = lines.len().saturating_sub(LINES_MAX);
     lines.drain(..earlier);
     if let Some((_, first)) = lines.first_mut().filter(|_| earlier > 0) {

@@ -2,7 +2,7 @@
 
 use comity_client::answer::{Ballot, ListStatus};
 use comity_core::Role;
-use comity_core::list::{EntryId, Ground, Motion, Statement};
+use comity_core::list::{CaseId, EntryId, Ground, Motion, Statement};
 
 use super::entry::{breadcrumbs, entry_of, name};
 use crate::approvals::signatures;
@@ -74,6 +74,7 @@ pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Proble
     let confirm = Confirm::new(language, words.sentence, words.send);
     let page = FormPage { intro: intro.to_owned(), ask: CompleteForm::new(context.form(), items, confirm) };
     let page = PageContent::new(title, HighestMarking::default(), &page)?.cautions(cautions);
+    let page = page.with_background(context, vec![CaseId::Entry(entry.id.clone())]).await?;
     page.breadcrumbs(breadcrumbs(language, &entry)).with_undecided(context, &entry.id).await
 }
 

@@ -2,7 +2,7 @@
 
 use askama::Template;
 use comity_core::Role;
-use comity_core::list::{EntryId, Motion};
+use comity_core::list::{CaseId, EntryId, Motion};
 use comity_core::subjects::subject::SourceRecord;
 
 use super::delist::table_motion;
@@ -106,6 +106,7 @@ pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Proble
     for id in &entries {
         page = page.cautions(ballot_in_the_way(context, id, false).await?);
     }
+    let page = page.with_background(context, entries.into_iter().map(CaseId::Entry).collect()).await?;
     page.breadcrumbs(breadcrumbs(language, &entry)).with_undecided(context, &entry.id).await
 }
 

@@ -2,7 +2,7 @@
 
 use comity_client::answer::Entry;
 use comity_core::Role;
-use comity_core::list::{Command, EntryId};
+use comity_core::list::{CaseId, Command, EntryId};
 
 use super::entry::{breadcrumbs, entry_of, name};
 use crate::approvals::signatures;
@@ -34,6 +34,7 @@ pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Proble
     );
     let page = FormPage { intro: words.intro.to_owned(), ask };
     let page = PageContent::new(fill(words.title, &[&name(&entry)]), marking::chosen_marking(context), &page)?;
+    let page = page.with_background(context, vec![CaseId::Entry(entry.id.clone())]).await?;
     page.breadcrumbs(breadcrumbs(language, &entry)).with_undecided(context, &entry.id).await
 }
 

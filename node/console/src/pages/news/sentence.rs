@@ -9,6 +9,7 @@ use crate::language::Language;
 use crate::language::texts::{fill, texts};
 use crate::layout::parts::Cell;
 use crate::list::motion::kind_name;
+use crate::pages::record_page::address_of;
 
 // Each sentence has the state, if the event has one, and then the name or the count.
 texts! { struct Words {
@@ -30,6 +31,16 @@ texts! { struct Words {
     grants: "Releases granted by {}: {} in all", "Communications accordées par {} : {} au total";
     denial: "Consent refused by {} for: {}", "Accord refusé par {} pour : {}";
     denials: "Consents refused by {}: {} in all", "Accords refusés par {} : {} au total";
+    correction: "Corrected by {}: {}", "Correction apportée par {} : {}";
+    corrections: "Records corrected by {}: {} in all", "Documents corrigés par {} : {} au total";
+    gone: "A record sent by {} is no longer available: {}", "Un document transmis par {} n’est plus disponible : {}";
+    all_gone: "Records sent by {} are no longer available: {} in all",
+        "Des documents transmis par {} ne sont plus disponibles : {} au total";
+    unanswered: "Motion tabled by {} decided before your state answered: {}",
+        "Motion déposée par {} tranchée avant la réponse de votre État : {}";
+    all_unanswered: "Motions tabled by {} decided before your state answered: {} in all",
+        "Motions déposées par {} tranchées avant la réponse de votre État : {} au total";
+    ballot: "ballot {}", "scrutin {}";
     recall: "Record recalled by {}", "Document rappelé par {}";
     recalls: "Records recalled by {}: {} in all", "Documents rappelés par {} : {} au total";
     listing: "Designation proposed by {} adopted: {}", "Adoption de la désignation proposée par {} : {}";
@@ -63,8 +74,10 @@ fn about(language: Language, line: &NewsLine, titles: &Titles) -> String {
     let name = match (&line.entry, line.subject.as_str()) {
         (Some(entry), "") => Some(entry.to_string()),
         (Some(entry), subject) => Some(format!("{subject} ({entry})")),
-        // A ballot has its kind.
-        (None, _) if line.ballot.is_some() => title().filter(|title| !title.is_empty()),
+        (None, _) if let Some((ballot, _)) = line.ballot => {
+            let number = || fill(Words::of(language).ballot, &[&format!("{:.10}", ballot.to_string())]);
+            title().filter(|title| !title.is_empty()).or_else(|| Some(number()))
+        }
         (None, _) => title().filter(|title| !title.is_empty()).or_else(|| line.record.map(|id| id.to_string())),
     };
     let motion = line.ballot.map(|(_, kind)| kind_name(language, kind).to_owned());
@@ -75,6 +88,7 @@ fn address(line: &NewsLine) -> String {
     match (line.ballot, &line.entry, line.record) {
         (Some((ballot, _)), None, None) => format!("/ballots/{ballot}"),
         (Some((ballot, _)), ..) => format!("/cases/{ballot}"),
+        (None, _, Some(request)) if line.kind == NewsKind::DelistingRefused => format!("/requests/{request}"),
         (None, Some(entry), _) => format!("/cases/{entry}"),
         (None, None, Some(record)) => of_record(line.kind, record),
         (None, None, None) => "/news".to_owned(),
@@ -83,6 +97,9 @@ fn address(line: &NewsLine) -> String {
 
 fn of_record(kind: NewsKind, id: RecordId) -> String {
     match if kind == NewsKind::InquiryReplied { RecordKind::Inquiry } else { id.kind() } {
+        // It has no page any more.
+        _ if kind == NewsKind::Unavailable => String::new(),
+        _ if kind == NewsKind::Corrected => address_of(id).unwrap_or_else(|| format!("/search?name={id}")),
         _ if matches!(kind, NewsKind::ReleaseGranted | NewsKind::ReleaseRefused) => "/releases".to_owned(),
         RecordKind::Proposal if kind == NewsKind::ProposalShared => format!("/cases/{id}"),
         RecordKind::Proposal => format!("/cases/{id}#questions"),
@@ -107,6 +124,9 @@ const fn templates(words: &Words, kind: NewsKind) -> (&'static str, &'static str
         NewsKind::ReleaseGranted => (words.grant, words.grants),
         NewsKind::ReleaseRefused => (words.denial, words.denials),
         NewsKind::InquiryReplied => (words.reply, words.replies),
+        NewsKind::Corrected => (words.correction, words.corrections),
+        NewsKind::Unavailable => (words.gone, words.all_gone),
+        NewsKind::Unanswered => (words.unanswered, words.all_unanswered),
         NewsKind::Recalled => (words.recall, words.recalls),
         NewsKind::Listed => (words.listing, words.listings),
         NewsKind::Delisted => (words.delisting, words.delistings),
@@ -128,6 +148,7 @@ mod tests {
             count: 400,
             member: "FR".parse().ok(),
             time: None,
+            first_receive_time: None,
             record: None,
             entry: "CW-2026-0400".parse().ok(),
             ballot: None,

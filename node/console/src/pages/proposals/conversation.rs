@@ -2,10 +2,13 @@
 //! the originator of the proposal. The originator answers with an opinion on its own proposal, for the partners that it names.
 //! Delisting requests and their refusals are shown among them.
 
+use std::collections::BTreeSet;
+
 use askama::Template;
-use comity_client::answer::{AccessLevel, ProposalStatus, Record, RecordFilter, ReleasePreview, ShareRequest};
-use comity_core::records::document::{Document, LinkTarget, Opinion, ReadBody, Stance};
-use comity_core::records::marking::Marking;
+use comity_client::answer::{
+    AccessLevel, ConversationLine, ProposalStatus, Record, RecordFilter, ReleasePreview, ShareRequest,
+};
+use comity_core::records::document::{LinkTarget, ReadBody, Stance};
 use comity_core::{MemberId, RecordId, RecordKind, Role};
 use futures::future::try_join_all;
 
@@ -16,7 +19,7 @@ use crate::approvals::signatures;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
-use crate::layout::parts::{Cell, Choice, CompleteForm, Confirm, Item};
+use crate::layout::parts::{Cell, Choice, CompleteForm, Confirm, Item, Tone};
 use crate::messages::problem::Problem;
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;
@@ -31,6 +34,8 @@ texts! { pub(super) struct Words {
     has_concerns: "has concerns", "réserves";
     requests_delisting: "delisting request", "demande de radiation";
     refuses_delisting: "refusal to delist", "refus de radiation";
+    open: "No reply yet", "Sans réponse";
+    later: "The same reply, which went {} only now.", "La même réponse, qui n’a été transmise {} qu’à ce moment.";
     answer_title: "Reply", "Répondre";
     to: "Who should receive your reply?", "À qui votre réponse est-elle destinée ?";
     text: "Your reply", "Votre réponse";
@@ -86,7 +91,7 @@ pub(super) struct Message {
     pub(super) stance: String,
     pub(super) when: String,
     pub(super) text: String,
-    /// Whether an own message has left the ministry. Empty for others.
+    /// Whether an own message has left the ministry, and whether a question is open.
     pub(super) status: Vec<Cell>,
 }
 
@@ -116,23 +121,22 @@ pub(super) async fn conversation(
 ) -> Result<Conversation, Problem> {
     let filter = RecordFilter { about: Some(LinkTarget::Record(id)), ..RecordFilter::of_kind(RecordKind::Opinion) };
     let (words, is_all) = (Words::of(context.language), context.query_value("messages") == "all");
-    let limit = if is_all { MESSAGES_MAX } else { NEWEST_MAX };
-    let (mut found, has_more) = Record::list(context.node(), &filter, limit).await?;
-    let earlier = (has_more && !is_all && found.len() == limit)
-        .then(|| Cell::link(words.earlier, format!("/proposals/{id}?messages=all#questions")));
+    let (mut found, _) = Record::list(context.node(), &filter, MESSAGES_MAX).await?;
     found.retain(|record| !record.is_withdrawn_or_recalled());
-    // In the order in which they were written.
-    found.sort_by_key(Record::write_time);
+    let mut lines = Record::conversation(&found);
+    let left_out = if is_all { 0 } else { lines.len().saturating_sub(NEWEST_MAX) };
+    lines.drain(..left_out);
+    let earlier = (left_out > 0).then(|| Cell::link(words.earlier, format!("/proposals/{id}?messages=all#questions")));
     let mut askers: Vec<MemberId> = found.iter().map(|record| record.originator).collect();
     askers.retain(|asker| *asker != context.person.member);
     askers.sort_unstable();
     askers.dedup();
     let banners = found.iter().map(|record| record.banner.clone()).collect();
     let mut messages = Vec::new();
-    for part in found.chunks(NEWEST_MAX) {
-        messages.extend(try_join_all(part.iter().map(|record| message(context, record.id, id.originator()))).await?);
+    for part in lines.chunks(NEWEST_MAX) {
+        messages.extend(try_join_all(part.iter().map(|line| message(context, line, id.originator()))).await?);
     }
-    let form = proposal.and_then(|proposal| offer(context, proposal, &askers));
+    let form = proposal.and_then(|proposal| offer(context, proposal, &askers, only_asker(&found, &askers)));
     let own = proposal.filter(|proposal| form.is_some() && proposal.originator == context.person.member);
     let mut share_again = own.and_then(|own| share_again(context, own, &askers));
     if let Some(own) = own.filter(|_| share_again.is_some())
@@ -141,6 +145,17 @@ pub(super) async fn conversation(
         share_again = None;
     }
     Ok(Conversation { words, messages, earlier, share_again, form, banners })
+}
+
+/// The partner whom a reply is surely for: the only one with an open question, or else the only one that has written.
+/// Among several, the writer chooses, because a reply closes the questions of all who get it.
+fn only_asker(messages: &[Record], writers: &[MemberId]) -> Option<MemberId> {
+    let open: BTreeSet<MemberId> = messages.iter().filter(|it| it.is_open_question).map(|it| it.originator).collect();
+    match (open.len(), writers) {
+        (1, _) => open.first().copied(),
+        (_, [only]) => Some(*only),
+        _ => None,
+    }
 }
 
 /// Names those of these parties with which the proposal is not shared, and links to the form for sharing it with them.
@@ -158,9 +173,13 @@ fn is_named(proposal: &Record, party: &MemberId) -> bool {
 }
 
 /// An opinion with its text.
-async fn message(context: &RequestContext, id: RecordId, proposer: MemberId) -> Result<Message, Problem> {
+async fn message(
+    context: &RequestContext,
+    line: &ConversationLine<'_>,
+    proposer: MemberId,
+) -> Result<Message, Problem> {
     let (language, words) = (context.language, Words::of(context.language));
-    let record = Record::get(context.node(), id).await?;
+    let record = Record::get(context.node(), line.record.id).await?;
     let body = record.body();
     let stance = match &body {
         Some(ReadBody::DelistingRequest(_)) => words.requests_delisting,
@@ -182,18 +201,28 @@ async fn message(context: &RequestContext, id: RecordId, proposer: MemberId) -> 
         Some(_) | None => true,
     };
     let is_outgoing = is_for_partner && record.originator == context.person.member;
-    let status = if is_outgoing { Box::pin(delivery::status(context, &record)).await? } else { Vec::new() };
+    let mut status = match &line.reached_later {
+        Some(parties) => vec![fill(words.later, &[&language.to_states(parties.iter().map(MemberId::as_str))]).into()],
+        None if is_outgoing => Box::pin(delivery::status(context, &record)).await?,
+        None => Vec::new(),
+    };
+    status.extend(line.record.is_open_question.then(|| Cell::tag(words.open, Tone::Waiting)));
     Ok(Message {
         who: language.member(record.originator.as_str()).to_owned(),
         stance: stance.to_owned(),
-        when: language.time(record.write_time()),
+        when: language.time(line.time),
         status,
         text: body.and_then(|body| language.document_text(&body)).unwrap_or_else(|| words.only_existence.to_owned()),
     })
 }
 
 /// The form for this person: an answer to those who asked, or a message to the originator.
-fn offer(context: &RequestContext, proposal: &Record, askers: &[MemberId]) -> Option<AnswerForm> {
+fn offer(
+    context: &RequestContext,
+    proposal: &Record,
+    askers: &[MemberId],
+    answered: Option<MemberId>,
+) -> Option<AnswerForm> {
     let (language, words) = (context.language, Words::of(context.language));
     let is_own = proposal.originator == context.person.member;
     // A partner that only knows that the proposal exists cannot comment on it.
@@ -205,7 +234,11 @@ fn offer(context: &RequestContext, proposal: &Record, askers: &[MemberId]) -> Op
     let (choices, label) = if is_own {
         let choices = askers.iter().map(|asker| {
             let choice = Choice::new(asker.as_str(), language.member(asker.as_str()));
-            if is_named(proposal, asker) { choice.chosen() } else { choice.note(words.not_named) }
+            match is_named(proposal, asker) {
+                false => choice.note(words.not_named),
+                true if answered == Some(*asker) => choice.chosen(),
+                true => choice,
+            }
         });
         (context.choices("parties", words.to, choices.collect()).many(), words.text)
     } else {
@@ -265,16 +298,11 @@ async fn answer(context: &RequestContext, proposal: &Record) -> Result<Done, Pro
     if context.typed("text").is_empty() {
         return Err(Problem::field("text", words.write));
     }
-    let of = proposal.own_proposal().map_err(|_| Problem::Missing)?.marking;
-    let marking = Marking { releasable_to: parties.iter().copied().collect(), ..of };
-    // The author of a proposal supports it.
-    let text = Some(context.typed("text").to_owned());
-    let opinion = Document::Opinion(Opinion { marking, about: proposal.id, stance: Stance::Support, text });
-    let created = Record::create(context.node(), &opinion, None).await?;
-    let request = ShareRequest::one(created.id, Some(created.etag), parties);
+    let text = proposal.own_proposal().map_err(|_| Problem::Missing)?;
+    let reply = Record::create_reply(context.node(), proposal.id, &text, &parties, context.typed("text")).await?;
+    let request = ShareRequest::one(reply.id, Some(reply.etag), parties);
     let reached = request.preview(context.node()).await?;
-    // The form makes two changes, and each needs a request id of its own.
-    let approval = request.send(&context.node().with_request_id(format!("{}-share", context.request_id()))).await?;
+    let approval = request.send(context.node()).await?;
     let mut done =
         signatures::pending_result(context, format!("/proposals/{}", proposal.id), approval, |_| false).await?;
     done.message.extend(share_again(context, proposal, &request.parties).map(|(sentence, _)| format!(" {sentence}")));

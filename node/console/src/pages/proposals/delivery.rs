@@ -1,6 +1,6 @@
 //! Whether a question, opinion or reply of this ministry has left it, and what to do if it has not.
 
-use comity_client::answer::{Record, Share, ShareRequest};
+use comity_client::answer::{Approval, ApprovalFilter, ApprovalState, Record, Share, ShareRequest};
 use comity_core::sharing::no_access::NoAccess;
 use comity_core::{MemberId, Role};
 
@@ -8,6 +8,7 @@ use crate::language::capitalised;
 use crate::language::texts::{fill, texts};
 use crate::layout::parts::{Cell, Tone};
 use crate::messages::problem::Problem;
+use crate::pages::approvals::{outcome, status};
 use crate::pages::pending_requests::PendingRequests;
 use crate::server::request_context::RequestContext;
 
@@ -35,7 +36,10 @@ pub(super) async fn status(context: &RequestContext, message: &Record) -> Result
         if let Some(request) = asked.address() {
             return Ok(vec![Cell::tag(words.pending, Tone::Waiting), Cell::link(words.request, request)]);
         }
-        cells.push(asked.lapse(language).unwrap_or(Cell::tag(words.not_sent, Tone::Neutral).note(words.not_approved)));
+        cells.push(match asked.lapse(language) {
+            Some(lapse) => lapse,
+            None => why_not_sent(context, message).await?,
+        });
     }
     if !message.shared_with.is_empty() {
         let with = fill(words.with, &[&language.the_states(message.shared_with.iter().map(MemberId::as_str))]);
@@ -46,6 +50,17 @@ pub(super) async fn status(context: &RequestContext, message: &Record) -> Result
         cells.push(Cell::link(words.withdraw, format!("/records/{}/withdraw", message.id)));
     }
     Ok(cells)
+}
+
+/// A message whose approval has failed says so in the words of that approval.
+async fn why_not_sent(context: &RequestContext, message: &Record) -> Result<Cell, Problem> {
+    let (language, words) = (context.language, Words::of(context.language));
+    let filter = ApprovalFilter { decided: true, about: Some(message.id.to_string()) };
+    let (newest, _) = Approval::list(context.node(), &filter, 1).await?;
+    Ok(match newest.first().filter(|approval| approval.state == ApprovalState::Failed) {
+        Some(failed) => status::state(language, failed).note(outcome::of(language, failed).unwrap_or_default()),
+        None => Cell::tag(words.not_sent, Tone::Neutral).note(words.not_approved),
+    })
 }
 
 /// One tag for each partner that sees nothing of it.

@@ -55,7 +55,8 @@ pub(in crate::pages) fn shares(language: Language, record: &Record) -> impl Iter
     })
 }
 
-/// What a partner's record was released for, and whether it may be used in court. Empty for an own record.
+/// When a partner's record was corrected, what it was released for, and whether it may be used in court.
+/// Empty for an own record.
 pub(in crate::pages) fn terms(language: Language, record: &Record) -> Vec<Fact> {
     let Some(marking) = record.marking().filter(|_| record.document.is_none()) else { return Vec::new() };
     let words = Terms::of(language);
@@ -69,14 +70,21 @@ pub(in crate::pages) fn terms(language: Language, record: &Record) -> Vec<Fact> 
     let used = record.intended_use.map(|it| language.term("use", it.as_str())).unwrap_or_default();
     let purpose = (!record.purpose.is_empty()).then(|| Cell::from(&record.purpose).note(used));
     let ends = record.until.map(|until| Fact::new(words.ends, language.end(Some(until))));
-    [Fact::new(words.in_court, handling)]
+    let corrected = record.first_receive_time.map(|first| {
+        let first = fill(words.first_received, &[&language.time(Some(first))]);
+        Fact::new(words.corrected, Cell::from(language.time(record.update_time)).note(first))
+    });
+    corrected
         .into_iter()
+        .chain([Fact::new(words.in_court, handling)])
         .chain(Fact::several(words.released_for, purpose))
         .chain(ends)
         .collect()
 }
 
 texts! { struct Terms {
+    corrected: "Corrected", "Corrigé le";
+    first_received: "first received on {}", "première réception le {}";
     in_court: "Use in court", "Usage en justice";
     with_consent: "only with the originator’s consent", "uniquement avec l’accord de l’émetteur";
     released_for: "Purpose of the release", "Finalité de la communication";

@@ -27,15 +27,10 @@ texts! { struct Words {
 } }
 
 const FIELD: &str = "evidence";
-/// How many records one call previews, each for up to 40 partners.
-const PREVIEWED_MAX: usize = 200;
 
 /// The evidence on an own proposal, and on the entry that it created or amends.
 pub(super) async fn of_proposal(context: &RequestContext, record: &Record) -> Result<Vec<Record>, Problem> {
-    let entry = match ProposalStatus::of(context.node(), record).await? {
-        ProposalStatus::Adopted { entry, .. } | ProposalStatus::Tabled { amends: Some(entry), .. } => Some(entry),
-        _ => record.amends.clone(),
-    };
+    let entry = ProposalStatus::entry_of(context.node(), record).await?;
     let mut all = related::of_case(context, entry, Some(record.id), false, RecordKind::Evidence).await?;
     all.retain(is_editable);
     Ok(all)
@@ -49,27 +44,17 @@ pub(super) async fn choices(
 ) -> Result<Option<Item>, Problem> {
     let (language, words) = (context.language, Words::of(context.language));
     let own = Vec::from_iter(evidence.iter().filter(|record| is_editable(record)));
-    let named_and_others = |record: &Record| -> (Vec<MemberId>, Vec<MemberId>) {
-        let named = record.marking().map(|marking| marking.releasable_to).unwrap_or_default();
-        parties.iter().partition(|party| named.contains(party))
-    };
-    // The node previews a share only if every marking names every party.
-    let mut alike = BTreeMap::<_, Vec<_>>::new();
-    own.iter().for_each(|record| alike.entry(named_and_others(record).0).or_default().push((record.id, None)));
     let mut views = BTreeMap::<RecordId, BTreeMap<String, Vec<MemberId>>>::new();
     let mut replaced = BTreeMap::<RecordId, Vec<String>>::new();
-    for (parties, records) in alike.into_iter().filter(|(parties, _)| !parties.is_empty()) {
-        for records in records.chunks(PREVIEWED_MAX) {
-            let request = ShareRequest { records: records.to_vec(), parties: parties.clone(), until: None };
-            let (reached, cautions) = request.preview_with_cautions(context.node()).await?;
-            for it in reached {
-                replaced.entry(it.record).or_default().extend(would_replace(language, &it, &cautions));
-                views.entry(it.record).or_default().entry(would_see(language, &it, false)).or_default().push(it.party);
-            }
+    for request in ShareRequest::for_previews(own.iter().copied(), parties, None) {
+        let (reached, cautions) = request.preview_with_cautions(context.node()).await?;
+        for it in reached {
+            replaced.entry(it.record).or_default().extend(would_replace(language, &it, &cautions));
+            views.entry(it.record).or_default().entry(would_see(language, &it, false)).or_default().push(it.party);
         }
     }
     let choice = |record: &Record| {
-        let (labelled, others) = (case::Words::of(language).labelled, named_and_others(record).1);
+        let (labelled, others) = (case::Words::of(language).labelled, record.named_and_others(parties).1);
         let seen = views.get(&record.id).into_iter().flatten();
         let mut note = vec![format!("{}.", record.banner)];
         note.extend(seen.map(|(view, parties)| fill(labelled, &[&names(language, parties), view])));

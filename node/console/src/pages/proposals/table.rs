@@ -3,6 +3,7 @@
 use askama::Template;
 use comity_client::answer::{Entry, ProposalStatus, Record};
 use comity_core::approvals::approval::CautionCode;
+use comity_core::list::CaseId;
 use comity_core::list::consolidated_text::Amendment;
 use comity_core::list::{EntryId, Motion};
 use comity_core::records::secret_overlap::{common_words, in_public};
@@ -135,6 +136,8 @@ pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Proble
     PageContent::new(fill(words.title, &[name]), HighestMarking::of([record.banner.as_str()]), &page)?
         .breadcrumbs(vec![(words.proposals.to_owned(), "/proposals".to_owned()), (name.to_owned(), address)])
         .cautions(cautions(language, &record.cautions).into_iter().chain(ballots.into_iter().flatten()))
+        .with_background(context, Vec::from_iter(closed.is_empty().then_some(CaseId::Proposal(record.id))))
+        .await?
         .with_undecided(context, &record.id)
         .await
 }

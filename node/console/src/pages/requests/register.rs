@@ -19,7 +19,7 @@ texts! { struct Words {
     received: "When did you receive the request?", "Quand avez-vous reçu la demande ?";
     day_hint: "For example, 3 February 2026.", "Par exemple, 3 février 2026.";
     due: "When is the reply due?", "Quelle est l’échéance de la réponse ?";
-    from: "Applicant’s name and contact details", "Nom et coordonnées du demandeur";
+    from: "Applicant’s name and contact details (optional)", "Nom et coordonnées du demandeur (facultatif)";
     from_hint: "Visible to your ministry only.", "Visible de votre ministère uniquement.";
     note: "Note for the responsible state (optional)", "Note à l’attention de l’État responsable (facultatif)";
     note_hint: "One or two sentences. Do not name the applicant.", "Une ou deux phrases. Ne nommez pas le demandeur.";

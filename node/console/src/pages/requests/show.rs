@@ -1,7 +1,8 @@
 //! One request, and the forms for the answer.
 
 use askama::Template;
-use comity_client::answer::{DelistingRequest, DelistingState, ShareRequest, TaskFilter, Tasks};
+use comity_client::answer::{Background, DelistingRequest, DelistingState, ShareRequest, TaskFilter, Tasks};
+use comity_core::list::CaseId;
 use comity_core::messages::task::{TaskKind, Tick};
 use comity_core::{RecordId, Role};
 
@@ -11,8 +12,10 @@ use crate::approvals::signatures;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Done, PageContent};
-use crate::layout::parts::{Cell, CompleteForm, Confirm, Fact, Item};
+use crate::layout::parts::{Cell, CompleteForm, Confirm, Fact, Item, Table};
 use crate::messages::problem::Problem;
+use crate::pages::background;
+use crate::pages::pending_requests::PendingRequests;
 use crate::pages::tasks::tick;
 use crate::server::request_context::RequestContext;
 
@@ -41,6 +44,7 @@ texts! { struct Words {
     send: "Refuse the request", "Refuser la demande";
     refused: "The request has been refused. Inform the applicant.", "La demande a été refusée. Informez-en le demandeur.";
     inform: "Your ministry registered this request, and is responsible for informing the applicant of the outcome.", "Votre ministère a enregistré cette demande : il lui appartient d’informer le demandeur de la suite donnée.";
+    informed: "The applicant has been told. {}.", "Le demandeur a été informé. {}.";
     withdraw: "Withdraw the request", "Retirer la demande";
     unsent: "This request has not been sent, and no approval is pending. Send it, or withdraw it. To change its note, withdraw it and register it again.", "Cette demande n’a pas été transmise, et aucune approbation n’est en attente. Transmettez-la, ou retirez-la. Pour modifier sa note, retirez-la puis enregistrez-la de nouveau.";
     forward_sentence: "once a second person in your ministry has approved it, the request and its note are sent {}.", "après approbation par une seconde personne de votre ministère, la demande et sa note sont transmises {}.";
@@ -55,6 +59,7 @@ struct RequestPage {
     /// What the ministry that registered it should do. Empty if nothing.
     next: String,
     button: Option<Cell>,
+    background: Option<Table>,
     answer: Option<Answer>,
     /// The form that sends the request, if nobody else is asked to.
     forward: Option<CompleteForm>,
@@ -70,7 +75,11 @@ struct Answer {
 pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (context.language, Words::of(context.language));
     let request = request_of(context).await?;
-    let can_answer = context.person.role == Role::Operator && is_to_answer(context, &request);
+    let can_answer = context.person.role == Role::Operator
+        && is_to_answer(context, &request)
+        && PendingRequests::pending(context, Some(request.id.to_string())).await?.address().is_none();
+    let decided = Vec::from_iter(can_answer.then(|| CaseId::Entry(request.entry.clone())));
+    let background = Box::pin(Background::of_case(context.node(), decided)).await?;
     let sentence = if request.member == context.person.member {
         words.sentence_here.to_owned()
     } else {
@@ -86,10 +95,18 @@ pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Proble
     let (is_own, not_sent) = (request.member == context.person.member, not_sent.get(&request.id).copied());
     let is_settled =
         matches!(request.state, DelistingState::Refused | DelistingState::LeftList) || request.has_left_list;
-    let settled = if is_own && is_settled { words.inform } else { "" };
+    let told_by = match is_own && is_settled {
+        true => tick::ticked_by(context, Tick::ApplicantTold, request.id.to_string()).await?,
+        false => None,
+    };
+    let settled = match told_by {
+        Some(by) => fill(words.informed, &[&by]),
+        None if is_own && is_settled => words.inform.to_owned(),
+        None => String::new(),
+    };
     let is_to_send = is_to_send(context, &request).await?;
     let next = not_sent
-        .map_or_else(|| (if is_to_send { words.unsent } else { settled }).to_owned(), |why| why.in_words(language));
+        .map_or_else(|| if is_to_send { words.unsent.to_owned() } else { settled }, |why| why.in_words(language));
     let withdraw = (context.person.role == Role::Operator && is_to_send)
         .then(|| Cell::button(words.withdraw, format!("/records/{}/withdraw", request.id)));
     let forward = is_to_send.then(|| {
@@ -100,16 +117,21 @@ pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Proble
         true => tick::offer(context, Tick::ApplicantTold, request.id.to_string()).await?,
         false => None,
     };
-    let page = RequestPage { words, about: facts(context, &request), next, button: withdraw.or(told), answer, forward };
-    PageContent::new(
-        fill(words.title, &[&names.of(&request.entry)]),
-        HighestMarking::of([request.banner.as_str()]),
-        &page,
-    )?
-    .breadcrumbs(vec![(words::Words::of(language).title.to_owned(), "/requests".to_owned())])
-    .status(status_cell(language, &request).note(""))
-    .with_undecided(context, request.id)
-    .await
+    let marking = HighestMarking::of([request.banner.as_str()]).and(&background::marking(&background));
+    let page = RequestPage {
+        words,
+        about: facts(context, &request),
+        next,
+        button: withdraw.or(told),
+        background: background.map(|it| background::table(language, &it)),
+        answer,
+        forward,
+    };
+    PageContent::new(fill(words.title, &[&names.of(&request.entry)]), marking, &page)?
+        .breadcrumbs(vec![(words::Words::of(language).title.to_owned(), "/requests".to_owned())])
+        .status(status_cell(language, &request).note(""))
+        .with_undecided(context, request.id)
+        .await
 }
 
 /// Whether sending the request is this person's task.

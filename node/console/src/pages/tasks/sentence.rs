@@ -7,7 +7,7 @@ use comity_core::MemberId;
 use comity_core::list::{BallotId, EntryId, Motion, PublishedEvent};
 use comity_core::messages::task::{Remedy, TaskKind};
 use comity_core::official::gaps::GapKind;
-use comity_core::records::document::Title;
+use comity_core::records::document::{Purpose, Title};
 use comity_core::sharing::dossier::DossierChange;
 use comity_core::subjects::subject::Slug;
 
@@ -243,13 +243,21 @@ impl TaskDescriber<'_> {
                 let text = if *to == request.originator() { words.consent } else { words.release };
                 let (by, to) = (language.of_state(request.originator().as_str()), language.to_state(to.as_str()));
                 let sentence = self.say(text, &[&by, name, &to], format!("/releases/{request}"));
-                sentence.note(purpose).button(words.reply_to_request)
+                sentence.note(self.purpose(purpose)).button(words.reply_to_request)
             }
-            TaskKind::AnswerQuestion { proposal, asker, received } => {
+            TaskKind::AnswerQuestion { proposal, received, askers, .. } => {
                 let to = format!("/proposals/{proposal}#questions");
-                let sentence = self.say(words.question, &[&self.to(*asker), name], to);
+                let sentence = self.say(words.question, &[&self.to_all(askers), name], to);
                 sentence.note(language.time(Some(received.to_jiff()))).button(words.reply)
             }
+            TaskKind::NoteChange { .. } if is_many => self.many(words.change_many),
+            TaskKind::NoteChange { entry, proposer, motion, .. } => self
+                .say(words.change, &[&self.motion(motion)], format!("/cases/{entry}"))
+                .note(fill(words.tabled_by, &[&the(*proposer)])),
+            TaskKind::ReadEvidence { .. } if is_many => self.many(words.evidence_many),
+            TaskKind::ReadEvidence { record } => self
+                .say(words.evidence, &[&the(record.originator())], format!("/evidence/{record}"))
+                .note(record.to_string()),
             TaskKind::MeasureExpires { .. } if is_many => self.many(words.expires_many),
             TaskKind::MeasureExpires { entry, measures } => {
                 self.say(words.expires, &[name], format!("/list/{entry}/measure")).note(language.measures(measures))
@@ -368,10 +376,21 @@ impl TaskDescriber<'_> {
 
     /// A state as the object of “answer” or “reach”, which have a preposition in French.
     fn to(&self, member: MemberId) -> String {
+        self.to_all(&[member])
+    }
+
+    fn to_all(&self, members: &[MemberId]) -> String {
+        let codes = members.iter().map(MemberId::as_str);
         match self.language {
-            Language::English => self.language.the(member.as_str()),
-            Language::French => self.language.to_state(member.as_str()),
+            Language::English => self.language.the_states(codes),
+            Language::French => self.language.to_states(codes),
         }
+    }
+
+    /// A purpose begins with its use in English.
+    fn purpose(&self, purpose: &str) -> String {
+        let Purpose { intended_use, text } = Purpose::from_text(purpose);
+        intended_use.map_or(text.clone(), |it| format!("{text} ({})", self.language.term("use", it.as_str())))
     }
 }
 

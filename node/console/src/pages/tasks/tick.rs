@@ -23,6 +23,9 @@ texts! { struct Words {
     not_erased: "Keep the record", "Conserver le document";
     late_request_kept: "Let it stand", "Ne rien y changer";
     recall_followed_up: "It has been followed up", "La suite a été donnée";
+    no_reply: "No reply is needed", "Aucune réponse n’est nécessaire";
+    noted: "It has been noted", "Nous en avons pris note";
+    evidence_read: "It has been read", "Elle a été lue";
     selection: "Your selection", "Votre sélection";
     all: "All {} on this page", "Les {} tâches de cette page";
     none: "Tick at least one task.", "Cochez au moins une tâche.";
@@ -56,6 +59,9 @@ fn label(language: Language, tick: Tick) -> &'static str {
         Tick::ShareKept => words.share_kept,
         Tick::NotErased => words.not_erased,
         Tick::RecallFollowedUp => words.recall_followed_up,
+        Tick::NoReplyNeeded => words.no_reply,
+        Tick::ChangeNoted => words.noted,
+        Tick::EvidenceRead => words.evidence_read,
         Tick::LateRequestKept => words.late_request_kept,
     }
 }
@@ -77,6 +83,17 @@ pub(in crate::pages) async fn offer(
     Ok(found.tasks.iter().any(|it| it.tick().is_some()).then(|| button(context.language, tick, Some(&about))))
 }
 
+/// Who ticked off the task about an id and when, if somebody has.
+pub(in crate::pages) async fn ticked_by(
+    context: &RequestContext,
+    tick: Tick,
+    about: String,
+) -> Result<Option<String>, Problem> {
+    let kind = tick.task_word().to_owned();
+    let filter = TaskFilter { kind, about: vec![about], ticked: true, ..TaskFilter::default() };
+    Ok(Tasks::list(context.node(), &filter, 1, "").await?.tasks.first().and_then(|task| by_whom(context, task)))
+}
+
 /// Who ticked a task off and when, if somebody has.
 pub(super) fn by_whom(context: &RequestContext, task: &Task) -> Option<String> {
     let by = context.colleague(&task.ticked_by.as_ref()?.to_string());
@@ -87,7 +104,7 @@ pub(super) fn by_whom(context: &RequestContext, task: &Task) -> Option<String> {
 pub(super) fn form(context: &RequestContext, tasks: &[Task]) -> Option<CompleteForm> {
     let (language, words) = (context.language, Words::of(context.language));
     let tick = tasks.iter().find_map(Task::tick)?;
-    let ids: Vec<&str> = tasks.iter().filter(|task| task.tick().is_some()).map(|task| task.about.as_str()).collect();
+    let ids: Vec<&str> = tasks.iter().filter(|task| task.tick().is_some()).map(|task| task.tick_id.as_str()).collect();
     let all = Choice::new(ids.join(","), fill(words.all, &[&ids.len().to_string()]));
     let items = (ids.len() > 1).then(|| context.choices(IDS, words.selection, vec![all]).many().into());
     let undo = !context.query_value(TICKED).is_empty();

@@ -136,6 +136,14 @@ texts! { pub(super) struct Words {
     release: "Answer the request {} for the onward release of “{}” {}",
         "Répondre à la demande {} visant à transmettre « {} » {}";
     question: "Answer {} on the proposal “{}”", "Répondre {} au sujet de la proposition « {} »";
+    change: "Take note of a decision on your state’s entry: {}",
+        "Prendre connaissance d’une décision sur une inscription de votre État : {}";
+    change_many: "Take note of {} decisions that delist or change your state’s entries",
+        "Prendre connaissance de {} décisions qui radient ou modifient des inscriptions de votre État";
+    evidence: "Read evidence sent by {} on one of your state’s cases",
+        "Lire une preuve transmise par {} sur un dossier de votre État";
+    evidence_many: "Read {} items of evidence that partners have sent on your state’s cases",
+        "Lire {} preuves transmises par des partenaires sur des dossiers de votre État";
     reply: "Read the question and reply", "Lire la question et y répondre";
 
     expires: "Your state’s measure on {} expires: record its renewal, if there is one",

@@ -105,6 +105,12 @@ crate::values::code::codes! {
         MeasureRequested = "MEASURE_REQUESTED" { approval: String },
         #[error("a request for its delisting has not been decided")]
         DelistingRequested = "DELISTING_REQUESTED",
+        #[error("there is evidence on its case that no earlier decision has considered")]
+        NewEvidence = "NEW_EVIDENCE",
+        #[error("a question of {} on its proposal has no reply", listed(.askers))]
+        OpenQuestion = "OPEN_QUESTION" { askers: Vec<MemberId> },
+        #[error("{} asked a question after this reply was written, and it would count as answered", listed(.askers))]
+        QuestionSince = "QUESTION_SINCE" { askers: Vec<MemberId> },
         #[error("it has open gaps ({}): see comity gaps --entry {entry}", listed(.kinds))]
         OpenGaps = "OPEN_GAPS" { entry: EntryId, kinds: Vec<GapKind> },
         #[error("all measures on it have ended, and a review tells every member that it stays nevertheless")]
@@ -340,6 +346,9 @@ impl CautionCode {
         matches!(
             self,
             Self::DelistingRequested
+                | Self::NewEvidence
+                | Self::OpenQuestion { .. }
+                | Self::QuestionSince { .. }
                 | Self::DelistedBefore { .. }
                 | Self::ErasedBefore { .. }
                 | Self::OpenGaps { .. }

@@ -195,7 +195,10 @@ impl fmt::Display for BallotAfter {
 impl fmt::Display for PartlyHidden {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} sees nothing of {}", self.party, joined(&self.records))?;
-        if self.more == 0 { Ok(()) } else { write!(f, " and {} more", self.more) }
+        if self.more > 0 {
+            write!(f, " and {} more", self.more)?;
+        }
+        self.cause.map_or(Ok(()), |cause| write!(f, ": {}", cause.in_words()))
     }
 }
 

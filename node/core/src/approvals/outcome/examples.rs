@@ -33,7 +33,7 @@ impl Outcome {
                 record: None,
                 count: 8,
                 parties: vec![party],
-                partly: PartlyHidden::new(party, &[record; 7]).into_iter().collect(),
+                partly: vec![PartlyHidden { party, records: vec![record; 5], more: 2, cause: Some(NoAccess::Policy) }],
                 denied: vec![ca],
                 causes: None,
                 held_back: vec![gb],

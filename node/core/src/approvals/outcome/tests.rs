@@ -28,11 +28,12 @@ fn a_share_names_those_who_do_not_see_everything() {
     assert_eq!(
         english("SHARED"),
         format!(
-            "8 records are shared with DE, as far as the policy for each allows; DE sees nothing of {hidden} and 2 more; \
-             CA sees nothing: no policy for it allows that; GB gets it once its node is upgraded"
+            "8 records are shared with DE, as far as the policy for each allows; DE sees nothing of {hidden} and 2 more: \
+             no policy for it allows that; CA sees nothing: no policy for it allows that; GB gets it once its \
+             node is upgraded"
         )
     );
-    assert_eq!(PartlyHidden::new("DE".parse().unwrap(), &[]), None);
+    assert_eq!(PartlyHidden::by_cause("DE".parse().unwrap(), &BTreeMap::new()), []);
 }
 
 #[test]

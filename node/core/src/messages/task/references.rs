@@ -1,6 +1,7 @@
 //! The records, entries and ballots that a task names. They decide which case it concerns.
 
 use super::TaskKind;
+use crate::list::{BallotId, Motion};
 
 impl TaskKind {
     /// The ids among its arguments. Those of an approval's tasks are in its action.
@@ -19,6 +20,7 @@ impl TaskKind {
             | Self::TakeBackAgain { record, .. }
             | Self::FinishErasure { record, .. }
             | Self::FollowUpRecall { record, .. }
+            | Self::ReadEvidence { record }
             | Self::AnswerInquiry { inquiry: record, .. }
             | Self::AnswerRelease { request: record, .. }
             | Self::AnswerQuestion { proposal: record, .. }
@@ -35,10 +37,9 @@ impl TaskKind {
             | Self::Acknowledge { ballot, motion, .. }
             | Self::SilenceRuns { ballot, motion, .. }
             | Self::OwnHoldEnds { ballot, motion, .. }
-            | Self::HoldOnProposal { ballot, motion, .. } => {
-                let entries = motion.entries().map(ToString::to_string);
-                let proposal = motion.proposal().map(|id| id.to_string());
-                entries.chain(proposal).chain([ballot.to_string()]).collect()
+            | Self::HoldOnProposal { ballot, motion, .. } => ids_of_ballot(ballot, motion),
+            Self::NoteChange { entry, ballot, motion, .. } => {
+                [vec![entry.to_string()], ids_of_ballot(ballot, motion)].concat()
             }
             Self::TellAuthority { approval, .. } => vec![approval.clone()],
             Self::UndoLateRequest { ballot, .. } => ballot.iter().map(ToString::to_string).collect(),
@@ -59,12 +60,17 @@ impl TaskKind {
     }
 }
 
+fn ids_of_ballot(ballot: &BallotId, motion: &Motion) -> Vec<String> {
+    let entries = motion.entries().map(ToString::to_string);
+    let proposal = motion.proposal().map(|id| id.to_string());
+    entries.chain(proposal).chain([ballot.to_string()]).collect()
+}
+
 #[cfg(test)]
 mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::list::Motion;
     use crate::sharing::dossier::DossierChange;
     use crate::values::code::{Code as _, RawCode};
 
@@ -91,7 +97,7 @@ mod tests {
         let of_others = json!({
             "who": person, "port": "operator", "key": "a", "newer": "b", "at": time, "party": "DE", "records": 1,
             "is_expelled": false, "list": "un-sc", "imported": time, "kind": "missing_detail", "lists": [],
-            "group": "@eu", "quarter": "2026-Q1", "certificate": "node", "remedy": "check",
+            "group": "@eu", "quarter": "2026-Q1", "certificate": "node", "remedy": "check", "askers": [],
         });
         let arguments = [&ids, &of_cases, &of_others].into_iter().flat_map(|group| group.as_object().unwrap());
         for code in TaskKind::CODES {

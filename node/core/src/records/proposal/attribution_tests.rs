@@ -42,7 +42,7 @@ fn an_end_before_its_beginning_and_a_second_text_in_one_language_are_refused() {
 fn an_event_is_refused_until_its_day_has_begun_somewhere() {
     let events = ["2026", "2026-03-02", "2026-03-03"].map(|date| json!({ "kind": "warrant", "date": date }));
     let (part, mut refused) = (read(&json!([]), json!({ "events": events })).unwrap(), Violations::default());
-    SubjectEvent::check_past(&part.events, "2026-03-01T20:00:00Z".parse().unwrap(), &mut refused);
+    part.check_past("2026-03-01T20:00:00Z".parse().unwrap(), &mut refused);
     assert_eq!(fields(&refused), ["events[2].date"]);
 }
 

@@ -2,13 +2,9 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::Timestamp;
 use crate::subjects::subject::{Slug, Subject, check_text};
 use crate::values::edtf::{DateRange, PartialDate};
-use crate::values::violation::{FieldProblem, Violations};
-
-/// The time zone in which a day begins first is so far ahead of UTC.
-const AHEAD_MICROS: i64 = 14 * 3_600 * 1_000_000;
+use crate::values::violation::Violations;
 
 /// Something that has happened to the subject. It is no measure, and does not say that the subject is wanted today.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -47,15 +43,6 @@ impl SubjectEvent {
     /// The event as published files have it: `2023-11-14: warrant, Court of Tellban, 23/114`.
     pub fn one_line(&self) -> String {
         format!("{}: {}", self.date, [vec![self.kind.as_str()], self.source()].concat().join(", "))
-    }
-
-    /// Checks that events have happened. The rules of the list have no clock, so this is done when a draft is saved.
-    pub fn check_past(events: &[Self], now: Timestamp, violations: &mut Violations) {
-        let latest = Timestamp::from_micros(now.as_micros().saturating_add(AHEAD_MICROS)).unwrap_or(now);
-        for (i, event) in events.iter().enumerate().filter(|(_, event)| event.date.is_after(latest)) {
-            let description = format!("{} is in the future: name only what has happened", event.date);
-            violations.push(format!("events[{i}].date"), FieldProblem::InFuture.explained(description));
-        }
     }
 }
 

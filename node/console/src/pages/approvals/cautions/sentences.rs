@@ -191,6 +191,13 @@ impl Writer {
 
             // Reviews and delistings.
             A::DelistingRequested => say(words.delisting_requested, words.read_request, &[]),
+            A::NewEvidence => say(words.new_evidence, words.read_evidence, &[]),
+            A::OpenQuestion { askers } => {
+                say(words.open_question, words.read_question, &[&language.of_states(codes(askers))])
+            }
+            A::QuestionSince { askers } => {
+                say(words.question_since, words.counts_as_answered, &[&language.of_states(codes(askers))])
+            }
             A::OpenGaps { entry, .. } => say(words.gaps, words.open_gaps, &[entry]).see(See::Gaps(entry.clone())),
             A::NoMeasureLeft => say(words.no_measure, words.stays_anyway, &[]),
             A::NamesAnnulled { entries } => say(words.names_annulled, words.somebody_else, &[&self.list(entries)]),

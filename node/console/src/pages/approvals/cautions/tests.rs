@@ -27,7 +27,7 @@ fn example(code: &str, other: &Value) -> CautionCode {
         "outcome": BallotOutcome::RejectedByVotes, "ground": Ground::CourtAnnulment, "needed": 4, "program": "0.7.0",
         "legal_act": "Order 2026/14", "measure": "FR-14", "from": "2026-02-03", "listed": "2026-02-05",
         "ended": "2026-06-02", "language": "ar", "item": 17, "number": 1, "a": "us-ofac-sdn:90001", "b": "un-sc:90002",
-        "records": ["un-sc:90002"],
+        "records": ["un-sc:90002"], "askers": ["DE"],
     });
     let of_records = json!({
         "record": RECORD, "grant": RECORD, "party": "DE", "parties": ["OPCW"], "holders": ["DE"], "since": TIME,

@@ -96,6 +96,17 @@ texts! { pub(super) struct Words {
     delisting_requested: "A request for its delisting has not been decided", "Une demande de radiation est en instance";
     read_request: "Read that request before you confirm that the entry stays.",
         "Lisez cette demande avant de confirmer le maintien de l’inscription.";
+    new_evidence: "There is evidence that no earlier decision has considered",
+        "Une preuve n’a été prise en compte par aucune décision antérieure";
+    read_evidence: "Read it before you decide.", "Lisez-la avant de vous prononcer.";
+    open_question: "A question on the proposal has no reply", "Une question sur la proposition est sans réponse";
+    read_question: "Read the question {} before you decide.", "Lisez la question {} avant de vous prononcer.";
+    question_since: "A question has come since this reply was written",
+        "Une question est arrivée depuis la rédaction de cette réponse";
+    counts_as_answered: "Once the reply is sent, the question {} counts as answered. If it needs an answer of its \
+        own, refuse this reply and have a new one written.",
+        "Après l’envoi de la réponse, la question {} sera réputée traitée. Si elle appelle sa propre réponse, \
+        refusez celle-ci et faites-en rédiger une autre.";
     gaps: "The entry differs from the official lists", "L’inscription diffère des listes officielles";
     open_gaps: "Look at the open gaps of {} before you confirm its text.",
         "Examinez les lacunes de {} avant d’en confirmer le texte.";
