@@ -5,4 +5,5 @@ pub(crate) mod approve;
 pub(crate) mod background;
 pub(crate) mod batches;
 pub(crate) mod news;
+pub(crate) mod standing;
 pub(crate) mod tasks;

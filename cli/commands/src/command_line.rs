@@ -10,7 +10,7 @@ use comity_offline::EXIT_CODES;
 use comity_offline::failure::Failure;
 use comity_offline::output::Output;
 
-use crate::approvals::{approve, news, tasks};
+use crate::approvals::{approve, news, standing, tasks};
 use crate::connection::context;
 use crate::connection::session::{GlobalOptions, Session};
 use crate::input::short_ids::ShortIds;
@@ -76,6 +76,8 @@ pub(crate) enum TopLevelCommand {
     /// Proposals to designate a subject: draft, show, share, table, withdraw
     #[command(subcommand)]
     Proposal(records::proposal::ProposalCommand),
+    /// Where each state stands on the proposals and entries of an incident, or on those in progress
+    Standing(standing::StandingCommand),
     /// Opinions on a partner's proposal: support, co-sponsor, question, concern; replies to partners
     #[command(subcommand)]
     Opinion(records::opinion::OpinionCommand),
@@ -193,6 +195,7 @@ async fn carry_out(
     // Boxed, because otherwise every command's future would be as large as the largest one.
     match noun {
         TopLevelCommand::News(command) => Box::pin(news::run(command, session)).await,
+        TopLevelCommand::Standing(command) => Box::pin(standing::run(command, session)).await,
         TopLevelCommand::Tasks(command) => Box::pin(tasks::run(command, session)).await,
         TopLevelCommand::Proposal(command) => Box::pin(records::proposal::run(command, session)).await,
         TopLevelCommand::Opinion(command) => Box::pin(records::opinion::run(command, session)).await,

@@ -11,7 +11,7 @@ const GROUPS: [(&str, &[&str]); 9] = [
     ("For everybody in a ministry", &["console", "tasks", "news", "context"]),
     (
         "For operators: cases and evidence",
-        &["proposal", "opinion", "incident", "evidence", "inquiry", "release", "recall", "personal-data"],
+        &["proposal", "standing", "opinion", "incident", "evidence", "inquiry", "release", "recall", "personal-data"],
     ),
     ("For operators: decisions and lists", &["ballot", "measure", "delisting", "import", "match", "gaps"]),
     ("For approvers and policy officers", &["approve", "policy"]),

@@ -28,7 +28,7 @@ use comity_client::answer::{
     ProposalStatus, Record, RecordChange, RecordFilter, RecordState, ReleasePreview, ShareRequest,
 };
 use comity_core::members::party_group::PartyOrGroup;
-use comity_core::records::document::{Document, LinkTarget};
+use comity_core::records::document::{CoveringNote, Document, LinkTarget};
 use comity_core::{MemberId, RecordId, RecordKind, counted};
 use comity_offline::failure::Failure;
 use comity_offline::member_codes::{banner_in_cell, in_cell, joined};
@@ -57,6 +57,12 @@ pub(crate) struct ShareOptions {
     /// When the share expires: an instant, a last day, or a time from now such as 90d [default: never]
     #[arg(long, value_name = "WHEN")]
     until: Option<Until>,
+    /// A covering note. It has the marking of all that is shared, and goes only to partners that may read a proposal
+    #[arg(long, value_name = "TEXT")]
+    note: Option<String>,
+    /// The last day for replies, which partners see as the deadline of their task
+    #[arg(long, value_name = "DAY")]
+    reply_by: Option<jiff::civil::Date>,
 }
 
 /// Which records are listed, and how many.
@@ -288,7 +294,8 @@ async fn share(session: &mut Session<'_>, kind: RecordKind, options: ShareOption
     session.output.working("checking what each partner would see");
     let reached = request.preview(&node).await.map_err(|error| asked.refused(error))?;
     warn_of_hidden_records(session, &reached);
-    let approval = request.send(&node).await.map_err(|e| asked.refused(e))?;
+    let note = CoveringNote::new(options.reply_by, options.note.as_deref().unwrap_or_default());
+    let approval = request.send_with_note(&node, note).await.map_err(|e| asked.refused(e))?;
     options.until.iter().for_each(|until| session.output.note(&until.in_local_and_utc()));
     // Sharing makes no command for the list, so there is nothing to sign.
     approve::report_pending(session, &node, approval, |_| false).await?;

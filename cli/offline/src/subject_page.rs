@@ -43,7 +43,8 @@ fn subject_fields(subject: &Subject) -> Vec<(&'static str, Vec<String>)> {
     };
     let link = |link: &Link| {
         let record = link.record.as_ref().filter(|_| link.has_name()).map(|r| format!(" ({r})")).unwrap_or_default();
-        format!("{}: {}{record}{}", link.relation.as_str().replace('_', " "), link.name, link.period().suffix())
+        let other = link.proposal().map_or_else(|| link.name.clone(), |id| format!("the subject of proposal {id}"));
+        format!("{}: {other}{record}{}", link.relation.as_str().replace('_', " "), link.period().suffix())
     };
     let craft = subject.craft.as_ref();
     vec![

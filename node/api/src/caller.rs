@@ -50,6 +50,28 @@ impl Caller {
         }
     }
 
+    /// Notes what a call shows. What does not fit into its leaf gets further ones, before the answer is sent.
+    pub(crate) async fn record_shown(
+        &self,
+        node: &Node,
+        rpc: &str,
+        scope: &AccessScope,
+        shown: &[AccessedResource],
+    ) -> Result<(), Status> {
+        let mut leaves = shown.chunks(AccessScope::MAX_TOUCHED - 1);
+        scope.touch_all(leaves.next().unwrap_or_default().iter().cloned());
+        let written = leaves.map(|touched| {
+            node.access_log.record_access(AccessRecord {
+                who: Some(self.peer.id.clone()),
+                member: Some(self.peer.member),
+                touched: touched.to_vec(),
+                ..AccessRecord::new(comity_system::now(), self.remote.to_string(), rpc)
+            })
+        });
+        let written = futures::future::try_join_all(Vec::from_iter(written)).await;
+        written.map(drop).map_err(|error| status::of(error.into()))
+    }
+
     /// Records who is about to change these resources, and returns when that is durable. If it cannot be written, it is
     /// not kept for later, since the call must not go on.
     ///

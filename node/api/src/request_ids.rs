@@ -181,6 +181,7 @@ mod tests {
             parties: vec!["DE".to_owned()],
             until: Some(prost_types::Timestamp { seconds: 1, nanos: 0 }),
             request_id: "call-1".to_owned(),
+            ..Default::default()
         };
         let found = asked(&share.encode_to_vec()).ids("RecordService/ShareRecords");
         assert_eq!(found, ["FR-P-8K3M9QXT2V4N6R7W", "FR-E-8K3M9QXT2V4N6R7W"]);

@@ -69,6 +69,7 @@ pub use ballots::cautions::consequences::BallotConsequences;
 pub use ballots::cautions::entry_cautions::GapsOfEntries;
 pub use ballots::reading::cases::{CaseView, NewsFilter, NewsLine};
 pub use ballots::reading::listed_already::ListedAlready;
+pub use ballots::reading::standing::{Standing, StandingFilter, StandingRow};
 pub use ballots::requests::acknowledgements::{Acknowledgements, BallotToAcknowledge};
 pub use ballots::services::BallotServices;
 pub use ballots::{BallotView, TabledBytes};

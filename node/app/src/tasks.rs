@@ -20,6 +20,7 @@ mod policies;
 mod recall_answers;
 mod records;
 mod reviews;
+mod rounds;
 mod services;
 pub(crate) mod shown;
 mod taken_back;
@@ -177,7 +178,7 @@ impl Tasks {
         let has_list = self.agreed_list.ensure_holds_list().is_ok();
         let is_for_role = |source: &TaskSource| match source {
             S::Approvals => matches!(role, Role::Operator | Role::Approver | Role::Policy | Role::Admin),
-            S::Ballots | S::Entries | S::Annulments | S::Gaps | S::Delistings => role == Role::Operator,
+            S::Ballots | S::Entries | S::Rounds | S::Annulments | S::Gaps | S::Delistings => role == Role::Operator,
             S::Imports | S::Dossiers | S::Inquiries | S::Releases | S::Questions | S::Drafts => role == Role::Operator,
             S::Recalls => matches!(role, Role::Operator | Role::Approver),
             S::Messages | S::Policies | S::Groups => role == Role::Policy,
@@ -262,6 +263,7 @@ impl Tasks {
                 TaskSource::Approvals => self.waiting_approvals(of, Whose::Own).await?,
                 TaskSource::Ballots => self.open_ballots(of),
                 TaskSource::Entries => [self.own_entries(of).await?, self.done_by_partners(of).await?].concat(),
+                TaskSource::Rounds => self.steps_of_rounds(of).await?,
                 TaskSource::Annulments => [self.annulled_records(of).await?, self.annulled_names().await?].concat(),
                 TaskSource::Gaps => return self.own_gaps(of).await,
                 TaskSource::Imports => self.stale_lists(of).await?,
@@ -308,7 +310,7 @@ impl Tasks {
 
 const fn reads_list(source: TaskSource) -> bool {
     use TaskSource as S;
-    matches!(source, S::Ballots | S::Entries | S::Annulments | S::Gaps | S::Delistings | S::Dossiers)
+    matches!(source, S::Ballots | S::Entries | S::Rounds | S::Annulments | S::Gaps | S::Delistings | S::Dossiers)
 }
 
 /// False if a source has no tasks with this word. Ticking off then neither waits for that source nor fails with it.

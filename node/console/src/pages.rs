@@ -40,6 +40,7 @@ mod scope;
 mod screening;
 pub(crate) mod search;
 mod staff;
+mod standing;
 mod start;
 mod tasks;
 

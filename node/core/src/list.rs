@@ -28,6 +28,7 @@ mod refusal;
 mod reverse_silence;
 mod shown_measure;
 mod silence;
+pub mod standing;
 mod state;
 mod stored_state;
 pub mod tabled_together;
@@ -37,8 +38,8 @@ mod verdict;
 pub use ballot::{Ballot, BallotState, CastVote, Equivocation, Procedure, ReplacedVote};
 pub use ballot_outcome::{BallotOutcome, MootReason};
 pub use case::{
-    Case, CaseId, Delisting, InvalidCaseId, LaterAnnulment, adoption_time, entry_of_ballot, entry_of_proposal,
-    is_ballot_of_annulled, is_proposal_of_annulled,
+    Case, CaseId, Delisting, InvalidCaseId, LaterAnnulment, adopted_proposals, adoption_time, entry_of_ballot,
+    entry_of_proposal, is_ballot_of_annulled, is_proposal_of_annulled,
 };
 pub use checked::{CheckedCommand, check_for_replay, check_own, check_submission};
 pub use command::{

@@ -252,7 +252,7 @@ impl Records {
         Ok(page.found)
     }
 
-    /// The ids of the own records whose present versions link to one of these.
+    /// The ids of the own records whose present versions link to one of these, and those of their covering notes.
     #[boxed]
     pub async fn linking_to(&self, targets: &[LinkTarget]) -> Result<BTreeSet<RecordId>, StoreError> {
         let keys: Vec<String> = targets.iter().map(ToString::to_string).collect();

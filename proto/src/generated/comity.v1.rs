@@ -255,6 +255,7 @@ pub struct Caution {
     /// For a recall or a taking back: BALLOT_MAY_OPEN (approval), LOST_RECORDS_STAY (party) and NOT_FETCHED, which a policy can have, too.
     /// For a review: DELISTING_REQUESTED, OPEN_GAPS (entry, kinds), NO_MEASURE_LEFT, NAMES_ANNULLED (entries).
     /// For a tabling, a vote, a review, a delisting or its refusal: NEW_EVIDENCE and OPEN_QUESTION (askers).
+    /// For a tabling: CONCERN (parties).
     /// For a reply: QUESTION_SINCE (askers).
     /// For a delisting: OWN_MEASURE (legal_act), MEASURES_OF_OTHERS (members), KEPT_BEFORE (ballot).
     /// For that, or the end of a measure: ON_OWN_LIST. For a merger: MERGER_LOSES (into, lost).
@@ -1125,7 +1126,8 @@ pub struct Record {
     /// Own records: whether any party has ever received a version, so that it can be recalled. Only from GetRecord.
     #[prost(bool, tag = "29")]
     pub was_released: bool,
-    /// Received records that were corrected: when the first version came that the caller is cleared for. Only from GetRecord.
+    /// Received records that were corrected: when the first version came that the caller is cleared for.
+    /// Only from GetRecord.
     #[prost(message, optional, tag = "30")]
     pub first_receive_time: ::core::option::Option<::prost_types::Timestamp>,
     /// Only when the opinions about one proposal are listed: one for each partner that has sent it, or that gets its text.
@@ -1232,8 +1234,9 @@ pub struct Share {
     #[prost(bool, tag = "7")]
     pub annulled: bool,
     /// Why the party gets nothing now: policy, suspended, expelled, above_ceiling, not_releasable, expired, withdrawn,
-    /// held_back, refused (by its node), or that the share is paused: annulled, before_expulsion, unseen_condition, withheld (after a
-    /// restore). Empty if it gets something new. It may still be among the holders.
+    /// held_back, refused (by its node), without_proposal (a covering note), or that the share is paused: annulled,
+    /// before_expulsion, unseen_condition, withheld (after a restore).
+    /// Empty if it gets something new. It may still be among the holders.
     #[prost(string, tag = "8")]
     pub cause: ::prost::alloc::string::String,
     /// A restore has lost the share. These are the terms that the party has reported, and a grant has no id. Not in a list.
@@ -1545,6 +1548,13 @@ pub struct ShareRecordsRequest {
     /// The same request with the same id makes one approval. At most 64 characters.
     #[prost(string, tag = "4")]
     pub request_id: ::prost::alloc::string::String,
+    /// A covering note. It becomes one opinion for each proposal among the records, with the marking of all records, and
+    /// goes only to the parties that may read that proposal. PreviewShare ignores it.
+    #[prost(string, tag = "5")]
+    pub note: ::prost::alloc::string::String,
+    /// The last day for replies, such as 2027-03-01. It is a part of the covering note, which then needs no text.
+    #[prost(string, tag = "6")]
+    pub reply_by: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct PreviewShareResponse {
@@ -1595,6 +1605,10 @@ pub struct GiveOpinionRequest {
     /// The same request with the same id makes one approval. At most 64 characters.
     #[prost(string, tag = "4")]
     pub request_id: ::prost::alloc::string::String,
+    /// Further proposals of the same partner, which get the same opinion under one approval. With a text, each opinion has
+    /// the marking of all proposals. At most 999.
+    #[prost(string, repeated, tag = "5")]
+    pub also_about: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct TableProposalRequest {
@@ -7787,8 +7801,8 @@ pub struct Background {
 pub struct BackgroundItem {
     #[prost(string, tag = "1")]
     pub record: ::prost::alloc::string::String,
-    /// new_evidence, evidence, open_question, opinion, reply, delisting_request or refused_request. Evidence is new if it
-    /// came after the last decision on the case or, before the first, if it is not the proposer's.
+    /// new_evidence, evidence, open_question, concern, opinion, reply, delisting_request or refused_request.
+    /// Evidence is new if it came after the last decision on the case or, before the first, if it is not the proposer's.
     #[prost(string, tag = "2")]
     pub kind: ::prost::alloc::string::String,
     #[prost(string, tag = "3")]
@@ -7801,6 +7815,68 @@ pub struct BackgroundItem {
     /// When its present version was written or received.
     #[prost(message, optional, tag = "6")]
     pub time: ::core::option::Option<::prost_types::Timestamp>,
+}
+/// A row must fit every field that is set. Without any, the rows are the consultations, the open ballots, and the
+/// entries of the last 30 days.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetStandingRequest {
+    /// An incident. Selects the texts that cite its date and place, and the cases to which its evidence links.
+    #[prost(string, tag = "1")]
+    pub incident: ::prost::alloc::string::String,
+    /// A part of the subject's primary name, in any letter case.
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+    /// The member that proposes them.
+    #[prost(string, tag = "3")]
+    pub proposer: ::prost::alloc::string::String,
+    /// Whole ids of proposals or entries. At most 1000.
+    #[prost(string, repeated, tag = "4")]
+    pub ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Standing {
+    /// The voting members that are not expelled.
+    #[prost(string, repeated, tag = "1")]
+    pub states: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// In the order of their subjects. If more than 1000 fit, the call is refused.
+    #[prost(message, repeated, tag = "2")]
+    pub rows: ::prost::alloc::vec::Vec<StandingRow>,
+    /// A marking that covers all that is shown, in one line. Empty if no record is.
+    #[prost(string, tag = "3")]
+    pub banner: ::prost::alloc::string::String,
+    /// Empty without an incident, or if only its existence was released.
+    #[prost(string, tag = "4")]
+    pub incident_title: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct StandingRow {
+    #[prost(string, tag = "1")]
+    pub proposal: ::prost::alloc::string::String,
+    /// The entry that the proposal has created, or that it is to amend.
+    #[prost(string, tag = "2")]
+    pub entry: ::prost::alloc::string::String,
+    #[prost(bool, tag = "3")]
+    pub is_amendment: bool,
+    /// The primary name. Empty if its text is not available.
+    #[prost(string, tag = "4")]
+    pub subject: ::prost::alloc::string::String,
+    /// draft, consultation, tabled, not_adopted, listed or delisted.
+    #[prost(string, tag = "5")]
+    pub stage: ::prost::alloc::string::String,
+    /// For each of `Standing.states`, its furthest step: not_known, not_asked, asked, question, concern, earlier_support
+    /// (of an earlier version), support, co_sponsor, proposer, hold, yes, no, abstain or measure. Only the proposer knows
+    /// of others' shares and opinions.
+    #[prost(string, repeated, tag = "6")]
+    pub steps: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The states whose opinion or vote is awaited.
+    #[prost(string, repeated, tag = "7")]
+    pub awaited: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The end of the time for replies, or the next deadline of the ballot. Absent if there is none.
+    #[prost(message, optional, tag = "8")]
+    pub due_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// The last day, such as 2027-03-01, if the deadline is a day.
+    #[prost(string, tag = "9")]
+    pub due_day: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetNewsRequest {
@@ -7825,8 +7901,8 @@ pub struct GetNewsResponse {
 /// One event, or the newest of several like ones.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct NewsLine {
-    /// PROPOSAL_SHARED, INCIDENT_SHARED, EVIDENCE_SHARED, COMMENTED, ANSWERED, DELISTING_REFUSED, INQUIRY_REPLIED,
-    /// RELEASE_GRANTED, RELEASE_REFUSED, CORRECTED, UNAVAILABLE, RECALLED,
+    /// PROPOSAL_SHARED, INCIDENT_SHARED, EVIDENCE_SHARED, COVERING_NOTE, COMMENTED, ANSWERED, DELISTING_REFUSED,
+    /// INQUIRY_REPLIED, RELEASE_GRANTED, RELEASE_REFUSED, CORRECTED, UNAVAILABLE, RECALLED,
     /// LISTED, DELISTED, ANNULLED, ADOPTED, REJECTED, WITHDRAWN or UNANSWERED.
     #[prost(message, optional, tag = "1")]
     pub kind: ::core::option::Option<Code>,
@@ -7835,7 +7911,8 @@ pub struct NewsLine {
     /// The member that sent it or tabled it. Empty for a delisting.
     #[prost(string, tag = "3")]
     pub member: ::prost::alloc::string::String,
-    /// For ADOPTED, REJECTED, WITHDRAWN and UNANSWERED: when the ballot was tabled, because the list does not keep when it closed.
+    /// For ADOPTED, REJECTED, WITHDRAWN and UNANSWERED: when the ballot was tabled, because the list does not keep when it
+    /// closed.
     #[prost(message, optional, tag = "4")]
     pub time: ::core::option::Option<::prost_types::Timestamp>,
     /// The record that it is about, if any. ListTitles has its title. For RECALLED: the recall.
@@ -7970,7 +8047,8 @@ pub mod case_service_client {
                 .insert(GrpcMethod::new("comity.v1.CaseService", "GetCase"));
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
-        /// What bears on a decision, as far as the caller is cleared: evidence, partners' opinions, open questions and requests for delisting. It reads this node's own copy of the list.
+        /// What bears on a decision, as far as the caller is cleared: evidence, partners' opinions, open questions and
+        /// requests for delisting. It reads this node's own copy of the list.
         pub async fn get_backgrounds(
             &mut self,
             request: impl tonic::IntoRequest<super::GetBackgroundsRequest>,
@@ -7993,6 +8071,28 @@ pub mod case_service_client {
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.CaseService", "GetBackgrounds"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// Where each state stands on some proposals and entries, as far as the caller is cleared.
+        pub async fn get_standing(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetStandingRequest>,
+        ) -> std::result::Result<tonic::Response<super::Standing>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.CaseService/GetStanding",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.CaseService", "GetStanding"));
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// What partners have sent and what the states have decided in the last 14 days, the newest first. It reads this node's own copy of the list.
@@ -8041,7 +8141,8 @@ pub mod case_service_server {
             &self,
             request: tonic::Request<super::GetCaseRequest>,
         ) -> std::result::Result<tonic::Response<super::Case>, tonic::Status>;
-        /// What bears on a decision, as far as the caller is cleared: evidence, partners' opinions, open questions and requests for delisting. It reads this node's own copy of the list.
+        /// What bears on a decision, as far as the caller is cleared: evidence, partners' opinions, open questions and
+        /// requests for delisting. It reads this node's own copy of the list.
         async fn get_backgrounds(
             &self,
             request: tonic::Request<super::GetBackgroundsRequest>,
@@ -8049,6 +8150,11 @@ pub mod case_service_server {
             tonic::Response<super::GetBackgroundsResponse>,
             tonic::Status,
         >;
+        /// Where each state stands on some proposals and entries, as far as the caller is cleared.
+        async fn get_standing(
+            &self,
+            request: tonic::Request<super::GetStandingRequest>,
+        ) -> std::result::Result<tonic::Response<super::Standing>, tonic::Status>;
         /// What partners have sent and what the states have decided in the last 14 days, the newest first. It reads this node's own copy of the list.
         async fn get_news(
             &self,
@@ -8207,6 +8313,51 @@ pub mod case_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetBackgroundsSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.CaseService/GetStanding" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetStandingSvc<T: CaseService>(pub Arc<T>);
+                    impl<
+                        T: CaseService,
+                    > tonic::server::UnaryService<super::GetStandingRequest>
+                    for GetStandingSvc<T> {
+                        type Response = super::Standing;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetStandingRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as CaseService>::get_standing(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetStandingSvc(inner);
                         let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -25207,6 +25358,10 @@ pub struct Task {
     /// Whether `names` covers all items although it has fewer, because several items are about one subject.
     #[prost(bool, tag = "13")]
     pub has_all_names: bool,
+    /// The id by which the first item is ticked off. A tick with it is refused if a new version or a further message has
+    /// come since.
+    #[prost(string, tag = "14")]
+    pub tick_id: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct TasksIncomplete {
@@ -25220,10 +25375,11 @@ pub struct TasksIncomplete {
 pub struct TickTasksRequest {
     /// printouts_destroyed, which counts for the caller alone; applicant_told, measure_kept, authority_told,
     /// court_told, records_kept, left_paused, share_kept, not_erased, late_request_kept, recall_followed_up,
-    /// no_reply_needed, change_noted or evidence_read, which count for everybody.
+    /// no_reply_needed, change_noted, evidence_read, no_opinion, concern_considered, no_measure, links_kept or
+    /// left_shared, which count for everybody.
     #[prost(string, tag = "1")]
     pub tick: ::prost::alloc::string::String,
-    /// The `Task.about` of each task: recalls, records, entries or parties. 1 to 1000.
+    /// The `Task.tick_id`, or else the `Task.about`, of each task: recalls, records, entries or parties. 1 to 1000.
     #[prost(string, repeated, tag = "2")]
     pub ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     /// Takes the ticks back, so that the tasks are open again.

@@ -184,7 +184,8 @@ async fn answers_to_outsiders(setup: &Setup, proposal: &str) -> Vec<(PathBuf, Ve
         }
         said.push((format!("{member} health").into(), health(setup, member).await));
     }
-    let no_business: [&[&str]; 8] = [
+    let no_business: [&[&str]; 9] = [
+        &["standing"],
         &["news"],
         &["tasks"],
         &["proposal", "show", proposal],

@@ -79,6 +79,7 @@ mod replaced_node;
 mod restored;
 mod restored_with_partners;
 mod revocation;
+mod round;
 mod running;
 mod second_year;
 mod served_site;

@@ -52,6 +52,7 @@ const fn label(kind: BackgroundKind) -> &'static str {
         BackgroundKind::NewEvidence => "NEW evidence",
         BackgroundKind::Evidence => "evidence",
         BackgroundKind::OpenQuestion => "OPEN question",
+        BackgroundKind::Concern => "CONCERN",
         BackgroundKind::Opinion => "opinion",
         BackgroundKind::Reply => "reply",
         BackgroundKind::DelistingRequest => "request",

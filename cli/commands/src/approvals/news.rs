@@ -79,6 +79,7 @@ const fn in_words(kind: NewsKind) -> &'static str {
         NewsKind::ProposalShared => "proposal shared",
         NewsKind::IncidentShared => "incident shared",
         NewsKind::EvidenceShared => "evidence shared",
+        NewsKind::CoveringNote => "covering note",
         NewsKind::Commented => "question or opinion",
         NewsKind::Answered => "reply on a proposal",
         NewsKind::DelistingRefused => "delisting request refused",

@@ -128,12 +128,16 @@ fn describe(page: &mut Page, TaskView { task, command, tick_command }: &TaskView
     if let Some(by) = &task.ticked_by {
         page.field("ticked off", format!("by {}, {}", by.name(), time_argument::minute(task.tick_time)));
     }
+    if let Some(TaskKind::GiveOpinion { note: Some(note), .. }) = &task.kind.code {
+        page.command("covering note", &format!("comity opinion show {note}"));
+    }
     page.command("next", command);
     let label = match task.tick() {
         _ if task.ticked_by.is_some() => "to reopen",
         Some(Tick::MeasureKept | Tick::ShareKept | Tick::NotErased | Tick::LateRequestKept) => "to keep it",
-        Some(Tick::RecordsKept) => "to leave them",
-        Some(Tick::LeftPaused | Tick::NoReplyNeeded) => "to leave it",
+        Some(Tick::RecordsKept | Tick::LinksKept) => "to leave them",
+        Some(Tick::NoOpinion | Tick::NoMeasure) => "for none",
+        Some(Tick::LeftPaused | Tick::NoReplyNeeded | Tick::LeftShared) => "to leave it",
         _ => "once done",
     };
     page.command(label, tick_command.as_deref().unwrap_or_default());
@@ -146,6 +150,7 @@ fn next_command(task: &Task) -> String {
     match kind {
         TaskKind::UnblockMessages { .. } | TaskKind::RenewPolicy { .. } => "comity policy list".to_owned(),
         TaskKind::TellAuthority { .. } => "comity dossier list".to_owned(),
+        TaskKind::NumberLinks { .. } => "comity proposal complete --number-links".to_owned(),
         _ if task.count > 1 => each,
         TaskKind::UndoLateRequest { remedy: Remedy::WithdrawBallot, ballot: Some(ballot), .. } => {
             format!("comity ballot withdraw {ballot}")
@@ -157,6 +162,7 @@ fn next_command(task: &Task) -> String {
         TaskKind::EndMeasure { entry, .. }
         | TaskKind::MeasureExpires { entry, .. }
         | TaskKind::ReviewEntry { entry }
+        | TaskKind::AttachMeasure { entry }
         | TaskKind::RemoveAnnulledName { entry } => {
             format!("comity list show {entry}")
         }
@@ -170,7 +176,7 @@ fn next_command(task: &Task) -> String {
         }
         TaskKind::FinishErasure { record, .. } => format!("comity personal-data erase {record} --dry-run"),
         TaskKind::FollowUpRecall { record, .. } => format!("comity recall status {record}"),
-        TaskKind::TakeBackAgain { record, parties } => {
+        TaskKind::TakeBackAgain { record, parties } | TaskKind::TakeBackDelisted { record, parties, .. } => {
             let party = parties.first().map_or("PARTY", MemberId::as_str);
             format!("comity recall take-back {record} --from {party}")
         }
@@ -190,13 +196,17 @@ fn next_command(task: &Task) -> String {
         TaskKind::SendDelisting { request, to, .. } => format!("comity inquiry share {request} --with {to}"),
         TaskKind::AnswerInquiry { inquiry, .. } => format!("comity inquiry show {inquiry}"),
         TaskKind::AnswerRelease { request, .. } => format!("comity release list --name {request}"),
-        TaskKind::AnswerQuestion { proposal, .. } => format!("comity opinion list --on {proposal}"),
+        TaskKind::AnswerQuestion { proposal, .. } | TaskKind::ConsiderConcern { proposal, .. } => {
+            format!("comity opinion list --on {proposal}")
+        }
         TaskKind::NoteChange { ballot, .. } => format!("comity ballot show {ballot}"),
         TaskKind::ReadEvidence { record } => format!("comity evidence show {record}"),
         TaskKind::ImportList { .. } => "comity import lists".to_owned(),
         TaskKind::DecideMatch { .. } => "comity match review".to_owned(),
         TaskKind::CloseGap { .. } => format!("comity gaps --gap {}", task.about),
-        TaskKind::FinishDraft { proposal, .. } => format!("comity proposal show {proposal}"),
+        TaskKind::FinishDraft { proposal, .. } | TaskKind::GiveOpinion { proposal, .. } => {
+            format!("comity proposal show {proposal}")
+        }
         TaskKind::ExtendGroupPolicy { .. } => "comity policy group list".to_owned(),
         TaskKind::DecidePinning { .. } => {
             "comity policy pins --document > pins.yaml, edit it, then  comity policy pins --apply pins.yaml".to_owned()

@@ -4,11 +4,12 @@ use clap::Subcommand;
 use clap::builder::NonEmptyStringValueParser;
 use comity_client::answer::{Record, ShareRequest};
 use comity_core::records::document::{LinkTarget, Stance};
-use comity_core::{MemberId, RecordId, RecordKind};
+use comity_core::{MemberId, RecordId, RecordKind, counted};
 use comity_offline::failure::Failure;
 
 use super::{ListOptions, call_context};
 use crate::approvals::approve;
+use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 
 const KIND: RecordKind = RecordKind::Opinion;
@@ -16,15 +17,17 @@ const KIND: RecordKind = RecordKind::Opinion;
 /// The verbs of `comity opinion`.
 #[derive(Debug, Clone, Subcommand)]
 pub(crate) enum OpinionCommand {
-    /// Give an opinion on a partner's proposal, which only that partner gets; another person must approve
+    /// Give an opinion on one or more proposals of a partner, which only that partner gets; another person must approve
     ///
-    /// An opinion is not binding: the ballot decides. It has the same marking as the proposal.
+    /// An opinion is not binding: the ballot decides. It has the same marking as the proposal. A common text for
+    /// several proposals has the marking of all of them.
     #[command(
         after_long_help = "Examples:\n  comity opinion give FR-P-8K3M9QXT2V4N6R7W --stance support\n  comity opinion give FR-P-8K3M9QXT2V4N6R7W --stance question -m 'On what does paragraph 3 rest?'"
     )]
     Give {
-        /// The proposal
-        about: RecordId,
+        /// The proposals, all of one partner
+        #[arg(required = true)]
+        about: Vec<RecordId>,
         /// support, co-sponsor, question or concern
         #[arg(long, value_name = "STANCE")]
         stance: Stance,
@@ -74,20 +77,24 @@ pub(crate) enum OpinionCommand {
 pub(crate) async fn run(command: OpinionCommand, session: &mut Session<'_>) -> Result<(), Failure> {
     match command {
         OpinionCommand::Give { about, stance, message } => {
-            let node = session.node().await?;
-            let text = message.unwrap_or_default();
-            let approval =
-                Record::give_opinion(&node, about, stance, &text).await.map_err(|e| call_context(about).refused(e))?;
-            if let Some(opinion) = approval.record() {
-                super::warn_if_hidden_from(session, &node, opinion, about.originator()).await;
-            }
-            approve::report_pending(session, &node, approval, |_| false).await
+            give(session, &about, stance, &message.unwrap_or_default()).await
         }
         OpinionCommand::Reply { about, to, message } => reply(session, about, to, &message).await,
         OpinionCommand::Show { id } => super::show(session, KIND, id).await,
         OpinionCommand::List { on, options } => super::list(session, KIND, on.map(LinkTarget::Record), &options).await,
         OpinionCommand::Withdraw { id, yes } => super::withdraw(session, KIND, id, yes).await,
     }
+}
+
+async fn give(session: &mut Session<'_>, about: &[RecordId], stance: Stance, text: &str) -> Result<(), Failure> {
+    let node = session.node().await?;
+    let asked = match about {
+        [only] => call_context(*only),
+        _ => CallContext::about(counted(about.len(), "proposal"), "comity proposal list"),
+    };
+    let approval = Record::give_opinion(&node, about, stance, text).await.map_err(|error| asked.refused(error))?;
+    super::warn_of_hidden_records(session, &approval.preview_of_share(&node).await);
+    approve::report_pending(session, &node, approval, |_| false).await
 }
 
 async fn reply(session: &mut Session<'_>, about: RecordId, to: Vec<MemberId>, text: &str) -> Result<(), Failure> {

@@ -1,12 +1,12 @@
 //! `CaseService`.
 
-use comity_app::{Background, BackgroundItem, NewsFilter, NewsLine};
+use comity_app::{Background, BackgroundItem, NewsFilter, NewsLine, StandingFilter, StandingRow};
 use comity_core::audit::access::{AccessedResource, NOTHING_SHOWN};
 use comity_core::list::CaseId;
 use comity_core::messages::news::NewsKind;
 use comity_core::sharing::view::ViewName;
 use comity_core::values::code::{Code as _, RawCode};
-use comity_core::{Cause, FieldProblem};
+use comity_core::{Cause, FieldProblem, RecordId, RecordKind};
 use comity_proto::v1;
 use tonic::{Request, Response, Status};
 
@@ -58,6 +58,19 @@ impl v1::case_service_server::CaseService for Cases {
         Ok(Response::new(v1::GetBackgroundsResponse { backgrounds }))
     }
 
+    async fn get_standing(&self, request: Request<v1::GetStandingRequest>) -> Result<Response<v1::Standing>, Status> {
+        let (caller, scope) = context(&request)?;
+        let filter = standing_filter(request.into_inner())?;
+        let found = self.node.ballots.reader.standing(&caller.peer.id, &filter).await.map_err(status::of)?;
+        caller.record_shown(&self.node, "CaseService/GetStanding", &scope, &found.touched).await?;
+        Ok(Response::new(v1::Standing {
+            states: found.states.iter().map(ToString::to_string).collect(),
+            rows: found.rows.into_iter().map(standing_row).collect(),
+            banner: found.marking.map(|marking| marking.to_string()).unwrap_or_default(),
+            incident_title: found.incident_title,
+        }))
+    }
+
     async fn get_news(&self, request: Request<v1::GetNewsRequest>) -> Result<Response<v1::GetNewsResponse>, Status> {
         let (caller, scope) = context(&request)?;
         let v1::GetNewsRequest { limit, kind, member } = request.into_inner();
@@ -74,6 +87,34 @@ impl v1::case_service_server::CaseService for Cases {
         let records = lines.iter().filter_map(|line| line.event.record);
         scope.touch_all(records.map(|record| AccessedResource::record(record, None).by("no_title")));
         Ok(Response::new(v1::GetNewsResponse { lines: lines.into_iter().map(news_line).collect(), incomplete }))
+    }
+}
+
+fn standing_filter(request: v1::GetStandingRequest) -> Result<StandingFilter, Status> {
+    let v1::GetStandingRequest { incident, name, proposer, ids } = request;
+    if ids.len() > PAGE_MAX {
+        return Err(status::field("ids", FieldProblem::TooMany { max: PAGE_MAX }));
+    }
+    let incident: Option<RecordId> = convert::parse_optional("incident", &incident)?;
+    if incident.is_some_and(|id| id.kind() != RecordKind::Incident) {
+        return Err(status::field("incident", Cause::RecordKind.explained("expected the id of an incident")));
+    }
+    let ids = ids.iter().map(|id| convert::parse("ids", id)).collect::<Result<_, _>>()?;
+    Ok(StandingFilter { incident, name, proposer: convert::parse_optional("proposer", &proposer)?, ids })
+}
+
+fn standing_row(row: StandingRow) -> v1::StandingRow {
+    let (due_time, due_day) = convert::deadline(row.due);
+    v1::StandingRow {
+        proposal: row.proposal.to_string(),
+        entry: row.entry.map(|entry| entry.to_string()).unwrap_or_default(),
+        is_amendment: row.is_amendment,
+        subject: row.subject,
+        stage: row.stage.to_string(),
+        steps: row.steps.iter().map(ToString::to_string).collect(),
+        awaited: row.awaited.iter().map(ToString::to_string).collect(),
+        due_time,
+        due_day,
     }
 }
 

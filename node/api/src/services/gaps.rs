@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use comity_app::{ComparedMeasure, GapJudged, Node};
-use comity_core::audit::access::{AccessRecord, AccessedResource};
+use comity_core::audit::access::AccessedResource;
 use comity_core::official::gaps::{Gap, GapId, GapKind};
 use comity_core::subjects::subject::Programme;
 use comity_core::values::canonical;
@@ -14,7 +14,7 @@ use comity_proto::v1;
 use futures::stream::iter;
 use tonic::{Request, Response, Status};
 
-use crate::caller::{AccessScope, Caller, context};
+use crate::caller::context;
 use crate::convert::{self, parse};
 use crate::idempotency::Repeatable;
 use crate::paging::{page, position};
@@ -35,31 +35,6 @@ const LIST_GAPS: &str = comity_core::messages::rpc::Rpc::named("GapService/ListG
 /// How many gaps one message has.
 const GAPS_PER_MESSAGE: usize = 200;
 
-impl Gaps {
-    /// INVARIANT: whoever is shown a subject with its draft is logged under that draft, in further leaves if need be.
-    async fn log_drafts(
-        &self,
-        caller: &Caller,
-        scope: &AccessScope,
-        drafts: Vec<AccessedResource>,
-    ) -> Result<(), Status> {
-        let mut leaves = drafts.chunks(AccessScope::MAX_TOUCHED - 1);
-        scope.touch_all(leaves.next().unwrap_or_default().iter().cloned());
-        for touched in leaves {
-            let person = &caller.peer.id;
-            let call = AccessRecord::new(comity_system::now(), caller.remote.to_string(), LIST_GAPS);
-            let record = AccessRecord {
-                who: Some(person.clone()),
-                member: Some(caller.peer.member),
-                touched: touched.to_vec(),
-                ..call
-            };
-            self.node.access_log.record_access(record).await.map_err(|error| status::of(error.into()))?;
-        }
-        Ok(())
-    }
-}
-
 #[tonic::async_trait]
 impl v1::gap_service_server::GapService for Gaps {
     type ListGapsStream = Answers<v1::ListGapsResponse>;
@@ -77,8 +52,10 @@ impl v1::gap_service_server::GapService for Gaps {
         let (gaps, next_page_token) = page(report.gaps, (page_size, &page_token), key)?;
         let gaps: Vec<v1::Gap> = gaps.into_iter().map(convert::gap).collect();
         let drafts = BTreeSet::from_iter(gaps.iter().map(|gap| &gap.drafted).filter(|id| !id.is_empty()));
-        let drafts = drafts.into_iter().map(|id| AccessedResource::resource(id).by("name")).collect();
-        self.log_drafts(&caller, &scope, drafts).await?;
+        let drafts: Vec<AccessedResource> =
+            drafts.into_iter().map(|id| AccessedResource::resource(id).by("name")).collect();
+        // INVARIANT: whoever is shown a subject with its draft is logged under that draft.
+        caller.record_shown(&self.node, LIST_GAPS, &scope, &drafts).await?;
         let mut answers: Vec<v1::ListGapsResponse> = gaps
             .chunks(GAPS_PER_MESSAGE)
             .map(|gaps| v1::ListGapsResponse { gaps: gaps.to_vec(), ..Default::default() })

@@ -3,6 +3,7 @@
 mod drafts;
 mod feed;
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use comity_app::{
@@ -12,7 +13,7 @@ use comity_core::audit::access::AccessedResource;
 use comity_core::list::EntryId;
 use comity_core::records::conditions::ConditionChange;
 use comity_core::records::document::LinkTarget;
-use comity_core::records::document::Stance;
+use comity_core::records::document::{CoveringNote, Stance};
 use comity_core::{FieldProblem, MemberId, RecordId, RecordKind, SpiffeId, Timestamp, VersionId};
 use comity_proto::v1;
 use tokio::sync::oneshot;
@@ -355,19 +356,21 @@ impl v1::record_service_server::RecordService for Records {
     async fn share_records(&self, request: Request<v1::ShareRecordsRequest>) -> Result<Response<v1::Approval>, Status> {
         let (caller, scope) = context(&request)?;
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
-        let (records, parties, until) = sharing(request.into_inner(), &scope)?;
-        let asked = call
-            .request_once(self.node.records.sharing.request_share(&caller.peer.id, records, parties, until))
-            .await
-            .map_err(status::of)?;
-        Ok(pending(asked, &scope))
+        let request = request.into_inner();
+        let note = CoveringNote::new(convert::parse_optional("reply_by", &request.reply_by)?, &request.note);
+        let (records, parties, until) = sharing(request, &scope)?;
+        let asking = self.node.records.sharing.request_share_with_note(&caller.peer.id, records, parties, until, note);
+        Ok(pending(call.request_once(asking).await.map_err(status::of)?, &scope))
     }
 
     async fn give_opinion(&self, request: Request<v1::GiveOpinionRequest>) -> Result<Response<v1::Approval>, Status> {
         let (caller, scope) = context(&request)?;
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let request = request.into_inner();
-        let about = record_id("about", &request.about, &scope)?;
+        let mut about = BTreeSet::from([record_id("about", &request.about, &scope)?]);
+        for (i, id) in request.also_about.iter().enumerate() {
+            about.insert(record_id(&format!("also_about[{i}]"), id, &scope)?);
+        }
         let stance: Stance = parse("stance", &request.stance)?;
         let text = Some(request.text).filter(|text| !text.is_empty());
         let asked = call

@@ -87,7 +87,9 @@ impl v1::task_service_server::TaskService for Tasks {
             {
                 convert::parse("ids", record).map(|id: RecordId| format!("{id}/{}", shown.to_ascii_uppercase()))
             }
-            Tick::MeasureKept => convert::parse("ids", text).map(|id: EntryId| id.to_string()),
+            Tick::MeasureKept | Tick::NoMeasure | Tick::LinksKept => {
+                convert::parse("ids", text).map(|id: EntryId| id.to_string())
+            }
             Tick::AuthorityTold => match text.split_once('/') {
                 Some((id, key)) if key.len() == 10 && key.bytes().all(|byte| byte.is_ascii_hexdigit()) => {
                     convert::parse("ids", id).map(|id: ApprovalId| format!("{id}/{key}"))
@@ -115,6 +117,9 @@ impl v1::task_service_server::TaskService for Tasks {
             | Tick::ShareKept
             | Tick::NoReplyNeeded
             | Tick::EvidenceRead
+            | Tick::NoOpinion
+            | Tick::ConcernConsidered
+            | Tick::LeftShared
             | Tick::NotErased => convert::parse("ids", text).map(|id: RecordId| id.to_string()),
         };
         let ids: BTreeSet<String> = ids.iter().map(id).collect::<Result<_, _>>()?;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use comity_consensus::Consensus;
 use comity_core::list::entry_graph::{EntryGraph, LinkTargetStatus, LinkedText};
-use comity_core::list::{Entry, EntryId, EntryStatus, ListState};
+use comity_core::list::{Entry, EntryId, EntryStatus, ListState, adopted_proposals};
 use comity_core::official::same_subject::{NameBearers, NameForms};
 use comity_core::records::proposal::{IncidentMention, PublicPart};
 use comity_core::subjects::attack::KnownAttacks;
@@ -49,9 +49,9 @@ impl KeptNetwork {
             let size = Some(list.public_log().size()).filter(|size| kept.size != Some(*size))?;
             let text = |entry: &Entry| (!list.is_without_text(&entry.id)).then_some(entry.public_part);
             let entries = list.entries_after(None).map(|it| (it.id.clone(), link_target_status(list, it), text(it)));
-            Some((size, entries.collect::<Vec<_>>()))
+            Some((size, entries.collect::<Vec<_>>(), adopted_proposals(list)))
         });
-        if let Some((size, entries)) = newer {
+        if let Some((size, entries, adopted)) = newer {
             let (mut texts, mut missing) = (HashMap::new(), Vec::new());
             for digest in entries.iter().filter_map(|(.., digest)| digest.as_ref()) {
                 match kept.texts.get(digest) {
@@ -80,8 +80,8 @@ impl KeptNetwork {
                 linked.push((id, standing, text.links));
             }
             let size = missing.iter().all(|digest| texts.contains_key(digest)).then_some(size);
-            let derived =
-                DerivedGraph { network: EntryGraph::new(linked).into(), attacks: attacks.into(), named: named.into() };
+            let network = EntryGraph::with_proposals(linked, adopted).into();
+            let derived = DerivedGraph { network, attacks: attacks.into(), named: named.into() };
             *kept = GraphCache { size, texts, derived };
         }
         Ok(kept.derived.clone())

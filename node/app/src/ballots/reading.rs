@@ -5,6 +5,7 @@ pub(crate) mod listed_already;
 mod mentions;
 mod mergers;
 pub(super) mod named;
+pub(crate) mod standing;
 pub(super) mod views;
 pub(crate) mod wording;
 
@@ -14,6 +15,7 @@ use crate::agreed_list::AgreedList;
 use crate::ballots::order::TablingOrder;
 use crate::members::Members;
 use crate::records::notes::RecordNotes;
+use crate::records::reading::RecordReader;
 use crate::records::visibility::RecordVisibility;
 use crate::service::app_service;
 
@@ -30,4 +32,5 @@ pub struct Fields {
     pub(super) order: TablingOrder,
     pub(super) record_visibility: RecordVisibility,
     pub(super) record_notes: RecordNotes,
+    pub(super) record_reader: RecordReader,
 }

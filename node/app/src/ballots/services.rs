@@ -43,6 +43,7 @@ impl BallotServices {
             order: TablingOrder::default(),
             record_visibility: records.visibility.clone(),
             record_notes: records.notes.clone(),
+            record_reader: records.reader.clone(),
         });
         let submitter = BallotSubmitter::from(submission::Fields {
             members: members.clone(),

@@ -61,10 +61,12 @@ impl Policies {
         candidates: &[DeliveryCandidate],
     ) -> Result<BTreeMap<RecordId, EntryId>, AppError> {
         let shared = || candidates.iter().filter(|candidate| candidate.share.is_some());
-        let records: Vec<LinkTarget> = shared().flat_map(|it| with_links(it.record, &it.links)).collect();
+        // A covering note is paused with its proposal.
+        let subject = |it: &DeliveryCandidate| it.accompanied.as_ref().map_or(it.record, |proposal| proposal.record);
+        let records: Vec<LinkTarget> = shared().flat_map(|it| with_links(subject(it), &it.links)).collect();
         let origins = self.annulled_origins(&records).await?;
         let annulled =
-            |it: &DeliveryCandidate| Some((it.record, annulment_of(&origins, it.record, &it.links)?.entry.clone()));
+            |it: &DeliveryCandidate| Some((it.record, annulment_of(&origins, subject(it), &it.links)?.entry.clone()));
         Ok(shared().filter_map(annulled).collect())
     }
 }

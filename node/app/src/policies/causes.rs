@@ -58,6 +58,7 @@ impl Policies {
             | NoAccess::NotReleasable
             | NoAccess::Expired
             | NoAccess::HeldBack
+            | NoAccess::WithoutProposal
             | NoAccess::Refused => None,
         })
     }
@@ -68,7 +69,7 @@ impl Policies {
         reader: &SpiffeId,
         candidate: &DeliveryCandidate,
     ) -> Result<bool, AppError> {
-        if candidate.record.kind() == RecordKind::Proposal {
+        if candidate.record.kind() == RecordKind::Proposal || candidate.accompanied.is_some() {
             return Ok(true);
         }
         let origins = self.annulled_origins(&candidate.links).await?;

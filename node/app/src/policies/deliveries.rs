@@ -4,6 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::records::document::DocumentVersion;
+use comity_core::sharing::no_access::NoAccess;
+use comity_core::sharing::obstacle::Obstacle;
 use comity_core::sharing::release::{Party, RecordHeader, ReleaseLevel};
 use comity_core::{RecordId, Timestamp};
 use comity_policy::{
@@ -14,6 +16,7 @@ use comity_store::sharing::outbox::DeliveryCandidate;
 
 use crate::error::AppError;
 use crate::policies::Policies;
+use crate::policies::terms::share_of;
 
 impl Policies {
     /// What a party gets of a record now, and what the policy says of that for the access log.
@@ -119,7 +122,31 @@ impl Policies {
         if matches!(situation.holds, PartyCopyState::Lost(_)) {
             header.document_version = DocumentVersion::FIRST;
         }
-        policies.permission(self.members.member(), party, &header, situation.terms_to_permit().as_ref(), at)
+        let (permission, level) =
+            policies.permission(self.members.member(), party, &header, situation.terms_to_permit().as_ref(), at);
+        let Some(of_proposal) = self.level_of_accompanied(policies, party, candidate, at) else {
+            return (permission, level);
+        };
+        let until = level.until.into_iter().chain(of_proposal.until).min();
+        // INVARIANT: a covering note goes only to a party that may read its proposal.
+        if permission.is_ok() && of_proposal.action < Some(ReleaseLevel::Read) {
+            let because = vec!["without-proposal".to_owned()];
+            return (Err(NoAccess::WithoutProposal), Level { action: None, because, until });
+        }
+        (permission, Level { until, ..level })
+    }
+
+    /// What a party may have of the proposal of a covering note. `None` for any other record.
+    fn level_of_accompanied(
+        &self,
+        policies: &PolicySet,
+        party: &Party,
+        note: &DeliveryCandidate,
+        at: Timestamp,
+    ) -> Option<Level> {
+        let proposal = note.accompanied.as_deref()?;
+        let share = proposal.share.as_ref().filter(|_| !proposal.taken_back).map(share_of);
+        Some(policies.permission(self.members.member(), party, &self.candidate_header(proposal), share.as_ref(), at).1)
     }
 
     /// How each hard rule and each rule of the policy in force applies. It knows of no pause.
@@ -131,7 +158,13 @@ impl Policies {
     ) -> Explanation {
         let header = self.candidate_header(candidate);
         let terms = situation.terms();
-        self.in_force.load().explain(self.members.member(), party, &header, terms.as_ref(), comity_system::now())
+        let (in_force, now) = (self.in_force.load(), comity_system::now());
+        let mut explained = in_force.explain(self.members.member(), party, &header, terms.as_ref(), now);
+        let of_proposal = self.level_of_accompanied(&in_force, party, candidate, now);
+        if of_proposal.is_some_and(|level| level.action < Some(ReleaseLevel::Read)) {
+            explained.missing.insert(0, Obstacle::WithoutProposal { party: party.member });
+        }
+        explained
     }
 
     /// The input of access decisions for a candidate.

@@ -11,7 +11,7 @@ use comity_core::sharing::release::{Party, PartyStatus, ReleaseLevel, Share};
 use comity_core::sharing::release_preview::ReleasePreview;
 use comity_core::{MemberId, RecordId, SpiffeId};
 use comity_policy::{Delivery, DeliveryInputs, Explanation, deliver, gains_by_share};
-use comity_store::records::StoredRecord;
+use comity_store::records::{StoredRecord, StoredShare};
 use comity_store::sharing::outbox::DeliveryCandidate;
 
 use crate::boxed::boxed;
@@ -129,6 +129,12 @@ impl Policies {
             for candidate in &mut candidates {
                 candidate.links = document.links().to_vec();
                 candidate.document_version = document.version();
+            }
+        }
+        if let ProposedChange::Share(Share { until, .. }) = proposed {
+            // The proposal of a covering note is shared by the same action.
+            for proposal in candidates.iter_mut().filter_map(|candidate| candidate.accompanied.as_mut()) {
+                proposal.share = Some(StoredShare { until, onward: None });
             }
         }
         let situations = self.situations(party, &candidates, InputsPurpose::ForPeople).await?;

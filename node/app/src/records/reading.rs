@@ -1,5 +1,6 @@
 //! Reads own records and partners' copies for a person, with who holds them.
 
+pub(crate) mod consultations;
 mod draft_pages;
 pub(crate) mod holders;
 mod own;

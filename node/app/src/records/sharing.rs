@@ -1,6 +1,7 @@
 //! Requests, plans and stores shares, corrections and handovers.
 
 mod corrections;
+mod covering_notes;
 pub(crate) mod custody;
 mod obsolete_refusals;
 mod opinions;

@@ -4,14 +4,17 @@ use std::collections::BTreeMap;
 
 use comity_core::list::BallotId;
 use comity_core::records::document::{LinkTarget, ReadBody, Title};
+use comity_core::records::proposal::IncidentMention;
 use comity_core::sharing::holder::{Holder, HolderState};
 use comity_core::sharing::no_access::NoAccess;
 use comity_core::sharing::view::{Change, DiscoverView, ItemDocument, LinksView, ReadView, ViewName};
+use comity_core::subjects::subject::Subject;
 use comity_core::{Marking, MemberId, RecordId, RecordKind, Timestamp, VersionId};
 use comity_names::without_accents;
 use comity_store::copies::StoredCopy;
 use comity_store::records::{RecordState, StoredRecord};
 
+use crate::ballots::proposals::proposal_of;
 use crate::error::InternalError;
 
 /// One of this member's records, with its ballot.
@@ -74,6 +77,19 @@ impl ReceivedCopy {
         let read = text(ViewName::Read).map(comity_core::values::canonical::from_slice::<ReadView>).transpose();
         let body = read.map_err(|e| corrupt(e.to_string()))?.map(|read| read.body);
         Ok(Self { record: copy.record, discover, body, documents, received: copy.received, position: copy.position })
+    }
+}
+
+/// Whom a text is about, and which attacks it cites.
+#[derive(Debug)]
+pub(crate) struct Outline {
+    pub(crate) name: String,
+    pub(crate) incidents: Vec<IncidentMention>,
+}
+
+impl Outline {
+    pub(crate) fn of(subject: &Subject, incidents: &[IncidentMention]) -> Self {
+        Self { name: subject.primary_name().to_owned(), incidents: incidents.to_vec() }
     }
 }
 
@@ -197,6 +213,14 @@ impl RecordView {
         }
     }
 
+    /// Orders the records of one member. Those of one page have the same time.
+    pub(crate) fn arrival(&self) -> (Timestamp, u64) {
+        match self {
+            Self::Own(own) => (own.row.written, own.row.position),
+            Self::Received(copy) => (copy.received, copy.position),
+        }
+    }
+
     pub(crate) fn marking(&self) -> &Marking {
         match self {
             Self::Own(own) => own.row.document.marking(),
@@ -209,6 +233,17 @@ impl RecordView {
         match self {
             Self::Own(own) => Some(own.row.document.read_body()),
             Self::Received(copy) => copy.body.clone(),
+        }
+    }
+
+    /// `None` unless it is a proposal whose text was released.
+    pub(crate) fn outline(&self) -> Option<Outline> {
+        match self {
+            Self::Own(own) => proposal_of(&own.row).ok().map(|it| Outline::of(&it.subject, &it.incidents)),
+            Self::Received(copy) => match &copy.body {
+                Some(ReadBody::Proposal(proposal)) => Some(Outline::of(&proposal.subject, &proposal.incidents)),
+                _ => None,
+            },
         }
     }
 

@@ -23,7 +23,9 @@ async fn open(node: &TestNode, person: &SpiffeId, case: CaseId) -> [Vec<String>;
 async fn listed(node: &TestNode) -> (RecordId, EntryId) {
     node.approve(request_policy(node, "DE", &["discover", "read"]).await).await;
     let proposal = node.draft().await.id;
-    (proposal, table(node, proposal, None).await)
+    let entry = table(node, proposal, None).await;
+    node.tasks.tick(&operator(), Tick::NoMeasure, [entry.to_string()].into(), false).await.unwrap();
+    (proposal, entry)
 }
 
 async fn receive(node: &TestNode, kind: RecordKind, number: u8, mut document: serde_json::Value) -> RecordId {

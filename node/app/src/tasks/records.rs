@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::RecordKind;
-use comity_core::list::Delisting;
+use comity_core::list::{Choice, Delisting, ListState};
 use comity_core::members::calendar::days_after;
 use comity_core::messages::task::{Deadline, TaskKind, Tick};
 use comity_core::records::document::LinkTarget;
@@ -30,6 +30,8 @@ use crate::tasks::services::{TaskQuery, TaskServices};
 const DRAFTS_SEPARATE_MAX: usize = 10;
 /// If one partner has made more recalls than this, they are shown as one task.
 const RECALLS_SEPARATE_MAX: usize = 3;
+/// If more proposals than this have met with concerns, they are shown as one task.
+const CONCERNS_SEPARATE_MAX: usize = 5;
 /// For how many days versions without ticks showed a recall or a refusal.
 const DAYS_WITHOUT_TICKS: u32 = 14;
 
@@ -86,15 +88,23 @@ impl TaskServices {
         Ok(items.collect())
     }
 
-    /// Returns one item for each own proposal that has open questions.
+    /// Returns one item for each own proposal that has open questions, and one for each that has met with concerns.
     pub(super) async fn questions(&self, of: &TaskQuery<'_>) -> Result<Vec<Item>, AppError> {
-        let mut conversations = self.records.reader.conversations_with_questions(of.person).await?;
-        conversations.retain(|proposal, it| proposal.originator() == of.own && !it.open_questions.is_empty());
-        let titles = self.titles(of, conversations.keys().copied()).await?;
-        let items = conversations.iter().filter_map(|(proposal, conversation)| {
-            Some(titled(question_item(*proposal, &conversation.open())?, titles.get(proposal)?))
-        });
-        self.with_ticks(Tick::NoReplyNeeded, of, items.collect()).await
+        let mut conversations = self.records.reader.conversations_with_doubts(of.person).await?;
+        conversations.retain(|proposal, _| proposal.originator() == of.own);
+        let since = self.store.ticks().partner_tasks_since().await.map_err(InternalError::Store)?;
+        let mut items = Vec::new();
+        for (&proposal, conversation) in &conversations {
+            let mut concerns = conversation.concerns();
+            concerns.retain(|concern| concern.time() >= since && !conversation.has_reply_to(concern.id()));
+            self.agreed_list.consensus().read(|list| concerns.retain(|it| !is_overtaken(list, proposal, it)));
+            let found = [question_item(proposal, &conversation.open()), concern_item(proposal, &concerns)];
+            items.extend(found.into_iter().flatten().map(|item| (proposal, item)));
+        }
+        let titles = self.titles(of, items.iter().map(|(proposal, _)| *proposal)).await?;
+        let items = items.into_iter().filter_map(|(proposal, item)| Some(titled(item, titles.get(&proposal)?)));
+        let items = self.with_ticks(Tick::NoReplyNeeded, of, items.collect()).await?;
+        self.with_ticks(Tick::ConcernConsidered, of, items).await
     }
 
     pub(super) async fn drafts(&self, of: &TaskQuery<'_>) -> Result<Vec<Item>, AppError> {
@@ -203,7 +213,6 @@ pub(super) fn asks_for_printouts(recall: &ReceivedRecall, upgraded: Timestamp) -
     }
 }
 
-/// A tick covers the questions that are open at that time. A further one gives the task again.
 fn question_item(proposal: RecordId, questions: &[&RecordView]) -> Option<Item> {
     let oldest = questions.first()?;
     let askers: BTreeSet<MemberId> = questions.iter().map(|question| question.id().originator()).collect();
@@ -213,12 +222,31 @@ fn question_item(proposal: RecordId, questions: &[&RecordView]) -> Option<Item> 
         received: oldest.time(),
         askers: askers.into_iter().collect(),
     };
+    Some(item_of_messages(kind, proposal, questions))
+}
+
+/// Whether the proposal is adopted, or the partner with the concern has voted for it.
+fn is_overtaken(list: &ListState, proposal: RecordId, concern: &RecordView) -> bool {
+    list.ballot_of(proposal).is_some_and(|ballot| {
+        let vote = ballot.votes.get(&concern.id().originator());
+        !ballot.is_open() || vote.is_some_and(|vote| vote.choice == Choice::Yes)
+    })
+}
+
+fn concern_item(proposal: RecordId, concerns: &[&RecordView]) -> Option<Item> {
+    let parties: Vec<MemberId> = concerns.iter().map(|concern| concern.id().originator()).collect();
+    let item = item_of_messages(TaskKind::ConsiderConcern { proposal, parties }, proposal, concerns);
+    (!concerns.is_empty()).then(|| item.grouped("", CONCERNS_SEPARATE_MAX))
+}
+
+/// A tick covers the messages that are there at that time. A further one gives the task again.
+fn item_of_messages(kind: TaskKind, proposal: RecordId, messages: &[&RecordView]) -> Item {
     let item = Item {
-        keys: questions.iter().map(|question| format!("record/{}", question.id())).collect(),
-        tick_keys: questions.iter().map(|question| format!("{}/{}", question.id(), question.version())).collect(),
+        keys: messages.iter().map(|message| format!("record/{}", message.id())).collect(),
+        tick_keys: messages.iter().map(|message| format!("{}/{}", message.id(), message.version())).collect(),
         ..Item::new(kind, proposal)
     };
-    Some(questions.iter().fold(item, |item, question| item.marked(question.marking())))
+    messages.iter().fold(item, |item, message| item.marked(message.marking()))
 }
 
 fn titled(item: Item, title: &RecordTitle) -> Item {

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use comity_core::approvals::action::{Action, CommandAction, RecordAction};
-use comity_core::list::BallotId;
+use comity_core::approvals::action::{Action, CommandAction, RecallAction, RecordAction};
+use comity_core::list::{BallotId, EntryId};
 use comity_core::messages::task::Tick;
 use comity_core::{MemberId, RecordId, SpiffeId, Timestamp};
 use comity_store::NationalStore;
@@ -96,6 +96,12 @@ pub(super) struct PendingApprovals {
     /// The records that would be shared or tabled.
     pub(super) sent: BTreeSet<RecordId>,
     pub(super) voted: BTreeSet<BallotId>,
+    /// The entries that would get a measure.
+    pub(super) measured: BTreeSet<EntryId>,
+    /// The entries for which an amendment would be tabled.
+    pub(super) amended: BTreeSet<EntryId>,
+    /// The records that would be recalled, or taken back from a party.
+    pub(super) taken_back: BTreeSet<RecordId>,
     /// The requests for onward release that would be answered.
     pub(super) answered: BTreeSet<RecordId>,
     /// The partners that would get a new policy.
@@ -115,6 +121,9 @@ impl PendingApprovals {
                 Action::Record(RecordAction::Grant { grant, .. }) => pending.answered.extend(grant.request),
                 Action::Record(RecordAction::Share { .. }) => pending.sent.extend(action.records()),
                 Action::Command(_) | Action::Set(_) => action.commands().iter().for_each(|it| pending.add(it, basis)),
+                Action::Recall(RecallAction::Recall { .. } | RecallAction::TakeBack(_)) => {
+                    pending.taken_back.extend(action.records());
+                }
                 // A request for assistance has a deadline, and stays a task. The others settle none.
                 Action::Record(RecordAction::Reply(_) | RecordAction::Dossier(_) | RecordAction::Custody { .. })
                 | Action::Record(RecordAction::Correction(_))
@@ -128,10 +137,14 @@ impl PendingApprovals {
 
     fn add(&mut self, command: &CommandAction, basis: &ApprovalBasis) {
         // A set can still be approved when one of its drafts was edited, but that draft is not tabled by it.
-        if let CommandAction::Table { proposal, version, .. } = command
+        if let CommandAction::Table { proposal, version, amends, .. } = command
             && basis.newest.get(proposal) == Some(version)
         {
             self.sent.insert(*proposal);
+            self.amended.extend(amends.clone());
+        }
+        if let CommandAction::AttachMeasure { entry, .. } = command {
+            self.measured.insert(entry.clone());
         }
         if let CommandAction::Vote { ballot, .. } = command {
             self.voted.insert(*ballot);

@@ -77,16 +77,16 @@ async fn a_task_passes_from_author_to_approver_and_returns_after_a_refusal() {
     assert_eq!(page(&node, &author, about(id.to_string())).await.tasks[0].names, ["DOE, Ada"]);
     assert!(page(&node, &author, about("CW-2026-0009".into())).await.tasks.is_empty());
     node.approve(node.ballots.requests.request_vote(&author, &ballot, Choice::Yes, None, false).await.unwrap()).await;
-    assert!(tasks(&node, &author).await.is_empty());
+    assert_eq!(tasks(&node, &author).await, ["attach_measure 1"]);
 }
 
 #[tokio::test]
-async fn a_drafted_amendment_is_no_trequest_once_its_entry_has_left_the_list() {
+async fn a_drafted_amendment_is_no_task_once_its_entry_has_left_the_list() {
     let node = TestNode::with_rules(4).await;
     for ground in ["mistaken_identity", "death"] {
         let entry = table(&node, node.draft().await.id, None).await;
         node.records.editor.create_amendment(&operator(), proposal("More").as_bytes(), None, &entry).await.unwrap();
-        assert_eq!(tasks(&node, &operator()).await, ["finish_draft 1"]);
+        assert_eq!(tasks(&node, &operator()).await, ["attach_measure 1", "finish_draft 1"]);
         delist(&node, &entry, ground).await;
         assert_eq!(tasks(&node, &operator()).await, [""; 0], "{ground}");
     }

@@ -2,7 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use comity_core::approvals::action::{Action, RecordAction};
 use comity_core::approvals::approval::CautionCode;
+use comity_core::records::document::CoveringNote;
 use comity_core::sharing::obstacle::Obstacle;
 use comity_core::{MemberId, RecordId, VersionId};
 use comity_proto::v1;
@@ -78,7 +80,18 @@ impl ShareRequest {
 
     /// Requests approval of the share.
     pub async fn send(&self, node: &Node) -> Result<Approval, CallError> {
-        Approval::try_from(node.records().share_records(self.to_wire(node.request_id())).await?.into_inner())
+        self.send_with_note(node, None).await
+    }
+
+    /// The same, with a note that goes with each of its proposals.
+    pub async fn send_with_note(&self, node: &Node, note: Option<CoveringNote>) -> Result<Approval, CallError> {
+        let CoveringNote { reply_by, text } = note.unwrap_or_default();
+        let request = v1::ShareRecordsRequest {
+            note: text,
+            reply_by: text_or_empty(reply_by),
+            ..self.to_wire(node.request_id())
+        };
+        Approval::try_from(node.records().share_records(request).await?.into_inner())
     }
 
     fn to_wire(&self, request_id: String) -> v1::ShareRecordsRequest {
@@ -89,7 +102,22 @@ impl ShareRequest {
             parties: self.parties.iter().map(ToString::to_string).collect(),
             until: self.until.map(to_wire),
             request_id,
+            ..Default::default()
         }
+    }
+}
+
+impl Approval {
+    /// What its parties would see, if it shares records. The approval exists already, so a failure gives nothing.
+    pub async fn preview_of_share(&self, node: &Node) -> Vec<ReleasePreview> {
+        let Some(Action::Record(RecordAction::Share { records, parties, until })) =
+            self.details.as_ref().map(|details| &details.action)
+        else {
+            return Vec::new();
+        };
+        let records = records.iter().map(|shared| (shared.record, None)).collect();
+        let request = ShareRequest { records, parties: parties.clone(), until: until.map(|until| until.to_jiff()) };
+        request.preview(node).await.unwrap_or_default()
     }
 }
 

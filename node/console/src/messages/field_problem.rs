@@ -48,6 +48,10 @@ texts! { struct Words {
     own_record: "This is one of your own state’s records. Select a partner’s record.", "Ce document émane de votre propre État. Sélectionnez celui d’un partenaire.";
     link_to_nothing: "A link names entry {}, which does not exist. Correct the number.", "Un lien désigne l’inscription {}, qui n’existe pas. Corrigez le numéro.";
     link_to_annulled: "A link names entry {}, which was annulled. Remove the link.", "Un lien désigne l’inscription {}, qui a été annulée. Supprimez le lien.";
+    link_to_proposal: "A link names {}, which is not a proposal of your ministry, is withdrawn, or is more secret \
+        than this one. Remove the link, or raise this marking.",
+        "Un lien désigne {}, qui n’est pas une proposition de votre ministère, a été retirée ou est plus protégée que \
+        celle-ci. Supprimez le lien, ou relevez ce marquage.";
     link_to_itself: "A link leads to the subject itself. Remove the link.", "Un lien renvoie à la personne ou à l’entité elle-même. Supprimez le lien.";
     has_name: "This has a name, which nobody could erase after an annulment. Write instead: {}",
         "Ce texte contient un nom, que personne ne pourrait effacer après une annulation. Écrivez plutôt : {}";
@@ -122,6 +126,7 @@ impl Language {
             FieldProblem::LinkToNothing { entry } => fill(words.link_to_nothing, &[entry]),
             FieldProblem::LinkToAnnulled { entry } => fill(words.link_to_annulled, &[entry]),
             FieldProblem::HasName { offered } => fill(words.has_name, &[&self.quoted(offered)]),
+            FieldProblem::LinkToProposal { proposal } => fill(words.link_to_proposal, &[proposal]),
             FieldProblem::LinkToItself => words.link_to_itself.to_owned(),
             FieldProblem::NotListed { entry } => fill(words.not_listed, &[entry]),
         }

@@ -25,11 +25,13 @@ texts! { struct Words {
     new_evidence: "new evidence", "preuve nouvelle";
     evidence: "evidence", "preuve";
     open_question: "open question", "question sans réponse";
+    concern: "concern", "réserves";
     opinion: "opinion", "avis";
     reply: "reply", "réponse";
     request: "delisting request", "demande de radiation";
     refused: "refused request", "demande rejetée";
     other: "other", "autre";
+    note: "Covering note", "Note d’accompagnement";
     replies: "Reply on the proposal", "Réponse au sujet de la proposition";
     supports: "Supports the proposal", "Soutien à la proposition";
     co_sponsors: "Would co-sponsor the proposal", "Offre de coparrainage";
@@ -103,6 +105,7 @@ fn link(language: Language, item: &BackgroundItem) -> Cell {
             };
             Cell::link(text, format!("/proposals/{proposal}#questions"))
         }
+        Some(Title::CoveringNote { proposal }) => Cell::link(words.note, format!("/proposals/{proposal}#questions")),
         Some(Title::DelistingRequest { entry }) => {
             Cell::link(fill(words.requests, &[&entry.to_string()]), format!("/requests/{id}"))
         }
@@ -115,6 +118,7 @@ fn kind(words: &Words, kind: BackgroundKind) -> Cell {
     match kind {
         BackgroundKind::NewEvidence => Cell::tag(words.new_evidence, Tone::Waiting),
         BackgroundKind::OpenQuestion => Cell::tag(words.open_question, Tone::Waiting),
+        BackgroundKind::Concern => Cell::tag(words.concern, Tone::Waiting),
         BackgroundKind::DelistingRequest => Cell::tag(words.request, Tone::Waiting),
         BackgroundKind::Evidence => words.evidence.into(),
         BackgroundKind::Opinion => words.opinion.into(),

@@ -2,7 +2,9 @@
 //! request.
 
 mod entries;
-mod measures;
+pub(super) mod links;
+pub(super) mod measures;
+pub(super) mod opinions;
 pub(super) mod report;
 pub(super) mod selection;
 mod table;
@@ -27,6 +29,8 @@ texts! { struct Words {
     intro: "Put up to 1,000 items to a colleague in a single request. Your colleague can strike out any of them before approving the rest.", "Soumettez jusqu’à 1 000 éléments à un collègue en une seule demande. Il pourra en écarter certains avant d’approuver les autres.";
     recipient: "Your organisation receives records but has no part in the agreed list, so it cannot table proposals, vote or add measures.", "Votre organisation reçoit des documents mais ne participe pas à la liste commune : elle ne peut ni déposer de propositions, ni voter, ni ajouter de mesures.";
     table: "Submit your ministry’s drafts to all states for decision.", "Soumettez les projets de votre ministère à la décision de tous les États.";
+    opinions: "Give the same opinion on several proposals of one partner.",
+        "Donnez le même avis sur plusieurs propositions d’un même partenaire.";
     votes: "Cast the same vote on several designations and amendments, or acknowledge them.", "Émettez le même vote sur plusieurs désignations et modifications, ou accusez-en réception.";
     reviews: "Record that your state has reviewed several entries and maintains them.",
         "Consignez que votre État a réexaminé plusieurs inscriptions et les maintient.";
@@ -51,6 +55,20 @@ pub(super) const PAGES: &[Page] = &[
         in_navigation: None,
         show: |context| Box::pin(show(context, Kind::Table)),
         send: Some(|context| Box::pin(send(context, Kind::Table))),
+    },
+    Page {
+        path: opinions::PATH,
+        call: Rpc::named("RecordService/GiveOpinion"),
+        in_navigation: None,
+        show: |context| Box::pin(show(context, Kind::Opinions)),
+        send: Some(|context| Box::pin(send(context, Kind::Opinions))),
+    },
+    Page {
+        path: links::PATH,
+        call: Rpc::named("SetService/TableProposals"),
+        in_navigation: None,
+        show: |context| Box::pin(show(context, Kind::Links)),
+        send: Some(|context| Box::pin(send(context, Kind::Links))),
     },
     Page {
         path: votes::PATH,
@@ -92,6 +110,8 @@ pub(super) const PAGES: &[Page] = &[
 #[derive(Debug, Clone, Copy)]
 enum Kind {
     Table,
+    Opinions,
+    Links,
     Votes,
     Measures,
     Entries(Purpose),
@@ -109,6 +129,7 @@ fn index(context: &RequestContext) -> Result<PageContent, Problem> {
     let page = if context.node().row().voting {
         let kinds = vec![
             Cell::link(table::title(language), table::PATH).note(words.table),
+            Cell::link(opinions::title(language), opinions::PATH).note(words.opinions),
             Cell::link(votes::title(language, BallotClass::Listings), votes::PATH).note(words.votes),
             Cell::link(measures::title(language), measures::PATH).note(words.measures),
             Cell::link(Purpose::Review.title(language), entries::REVIEWS_PATH).note(words.reviews),
@@ -136,6 +157,8 @@ async fn show(context: &RequestContext, kind: Kind) -> Result<PageContent, Probl
     }
     match kind {
         Kind::Table => Box::pin(table::choose(context)).await,
+        Kind::Opinions => Box::pin(opinions::choose(context)).await,
+        Kind::Links => Box::pin(links::check(context)).await,
         Kind::Votes => Box::pin(votes::choose(context)).await,
         Kind::Measures => Box::pin(measures::choose(context)).await,
         Kind::Entries(purpose) => Box::pin(entries::choose(context, purpose)).await,
@@ -145,6 +168,8 @@ async fn show(context: &RequestContext, kind: Kind) -> Result<PageContent, Probl
 async fn check(context: &RequestContext, kind: Kind, selection: &Selection<'_>) -> Result<PageContent, Problem> {
     match kind {
         Kind::Table => Box::pin(table::check(context, selection)).await,
+        Kind::Opinions => Box::pin(opinions::check(context, selection)).await,
+        Kind::Links => Box::pin(links::check(context)).await,
         Kind::Votes => Box::pin(votes::check(context, selection)).await,
         Kind::Measures => Box::pin(measures::check(context, selection)).await,
         Kind::Entries(purpose) => Box::pin(entries::check(context, purpose, selection)).await,
@@ -162,6 +187,8 @@ async fn send(context: &RequestContext, kind: Kind) -> Result<Done, Problem> {
     }
     match kind {
         Kind::Table => Box::pin(table::request(context, &selection)).await,
+        Kind::Opinions => Box::pin(opinions::request(context, &selection)).await,
+        Kind::Links => Box::pin(links::request(context, &selection)).await,
         Kind::Votes => Box::pin(votes::request(context, &selection)).await,
         Kind::Measures => Box::pin(measures::request(context, &selection)).await,
         Kind::Entries(Purpose::Review) => Box::pin(entries::review(context, &selection)).await,

@@ -51,6 +51,8 @@ texts! { struct Purposes {
     releases: "Requests to pass a record on to a third party, or to use it in court.",
         "Les demandes de transmission d’un document à un tiers, ou d’utilisation en justice.";
     partners: "What each partner may see.", "Ce que chaque partenaire peut consulter.";
+    standing: "Who was asked, who has answered and voted, and who has taken a measure.",
+        "Qui a été consulté, qui a répondu et voté, et qui a pris une mesure.";
     news: "What partners have shared and the states have decided lately.",
         "Les partages récents des partenaires et les dernières décisions des États.";
     incidents: "Reports of attacks, which proposals can cite.",
@@ -106,6 +108,7 @@ fn purpose(language: Language, path: &str) -> &'static str {
         "/recalls" => words.recalls,
         "/releases" => words.releases,
         "/partners" => words.partners,
+        super::standing::PATH => words.standing,
         "/news" => words.news,
         "/incidents" => words.incidents,
         "/sets" => words.sets,

@@ -25,6 +25,7 @@ pub(super) static SUBJECTS: &[&[Page]] = &[
     super::record_actions::PAGES,
     partners::PAGES,
     super::cases::PAGES,
+    super::standing::PAGES,
     super::news::PAGES,
     super::tasks::PAGES,
     super::incidents::PAGES,

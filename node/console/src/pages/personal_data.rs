@@ -261,7 +261,9 @@ fn address_of_record(found: &PersonalDataHit) -> Option<String> {
         // A closed copy has no page.
         (None, _) => None,
         (Some(RecordKind::Inquiry), _) => Some(format!("/inquiries/{}", found.id)),
-        (_, Some(Title::Opinion { proposal, .. })) => record_page::address_of(*proposal),
+        (_, Some(Title::Opinion { proposal, .. } | Title::CoveringNote { proposal })) => {
+            record_page::address_of(*proposal)
+        }
         (_, Some(Title::DelistingRequest { entry })) => Some(format!("/list/{entry}")),
         _ => record_page::address_of(found.id.parse().ok()?),
     }

@@ -1,6 +1,7 @@
 //! Proposals: writing, showing, sharing, and tabling them.
 
 pub(super) mod conversation;
+mod covering_note;
 mod delivery;
 mod edit;
 mod form;

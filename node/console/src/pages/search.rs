@@ -201,7 +201,9 @@ async fn of_record(context: &RequestContext, id: RecordId) -> Result<Option<Stri
     }
     let titles = Titles::get(context.node(), [id]).await?;
     Ok(titles.of(id).and_then(|found| match found.title.code.as_ref()? {
-        Title::Opinion { proposal, .. } => Some(format!("/cases/{proposal}#questions")),
+        Title::Opinion { proposal, .. } | Title::CoveringNote { proposal } => {
+            Some(format!("/cases/{proposal}#questions"))
+        }
         Title::DelistingRequest { .. } => Some(format!("/requests/{id}")),
         Title::DelistingRefusal { request } => Some(format!("/requests/{request}")),
         Title::Inquiry { .. } => Some(format!("/inquiries/{id}")),

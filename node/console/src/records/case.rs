@@ -42,6 +42,7 @@ texts! { pub(crate) struct Words {
     credibility: "credibility {}", "crédibilité {}";
     kept: "held at: {}", "lieu de conservation : {}";
     incidents: "Incidents", "Incidents";
+    subject_of: "the subject of proposal {}", "la personne ou l’entité visée par la proposition {}";
     labelled: "{}: {}", "{} : {}";
     record: "{}, no. {}", "{}, nº {}";
     language: "Language of the statement", "Langue de l’exposé des motifs";
@@ -234,6 +235,10 @@ pub(crate) fn subject_facts(language: Language, subject: &Subject) -> Vec<Fact> 
     let craft = craft.filter_map(|(code, value)| Some(Fact::new(language.term("craft", code), value.as_ref()?)));
     let link = |link: &Link| {
         let relation = dated(language, &Relation::of(link.relation.as_str()), link.period());
+        if let Some(proposal) = link.proposal() {
+            let other = fill(words.subject_of, &[&proposal.to_string()]);
+            return Cell::from(fill(words.labelled, &[&relation, &other]));
+        }
         let record = link
             .record
             .as_ref()

@@ -3,7 +3,7 @@
 use comity_client::Coded;
 use comity_client::answer::Record;
 use comity_core::MemberId;
-use comity_core::records::document::{ReadBody, Stance, Title};
+use comity_core::records::document::{CoveringNote, ReadBody, Stance, Title};
 
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
@@ -11,6 +11,8 @@ use crate::language::texts::{fill, texts};
 texts! { struct Words {
     question: "a question about {}", "une question sur {}";
     opinion: "an opinion or an answer on {}", "un avis ou une réponse sur {}";
+    note: "the covering note on {}", "la note d’accompagnement de {}";
+    reply_by: "Replies are requested by {}.", "Les réponses sont attendues pour le {}.";
     delisting_request: "a request to delist {}", "une demande de radiation de {}";
     delisting_refusal: "the refusal of the delisting request {}", "le rejet de la demande de radiation {}";
     release_request: "a request to release {} onward {}", "une demande de transmission de {} {}";
@@ -48,6 +50,7 @@ impl Language {
             Title::Opinion { stance: Stance::Support | Stance::CoSponsor | Stance::Concern, proposal } => {
                 (words.opinion, proposal.to_string(), None)
             }
+            Title::CoveringNote { proposal } => (words.note, proposal.to_string(), None),
             Title::DelistingRequest { entry } => (words.delisting_request, entry.to_string(), None),
             Title::DelistingRefusal { request } => (words.delisting_refusal, request.to_string(), None),
             Title::ReleaseRequest { record, to } => (words.release_request, record.to_string(), Some(to)),
@@ -61,10 +64,16 @@ impl Language {
         fill(text, &[&id, &party.map(|party| self.to_state(party.as_str())).unwrap_or_default()])
     }
 
+    pub(crate) fn covering_note(self, note: &CoveringNote) -> String {
+        let deadline = note.reply_by.map(|day| fill(Words::of(self).reply_by, &[&self.day(day)])).unwrap_or_default();
+        format!("{deadline}\n{}", note.text).trim().to_owned()
+    }
+
     /// The text of an opinion, a delisting request or its refusal. `None` for other kinds.
     pub(crate) fn document_text(self, body: &ReadBody) -> Option<String> {
         let words = Words::of(self);
         match body {
+            ReadBody::Opinion(opinion) if let Some(note) = opinion.covering_note() => Some(self.covering_note(&note)),
             ReadBody::Opinion(opinion) => Some(opinion.text.clone().unwrap_or_default()),
             ReadBody::DelistingRequest(request) => {
                 let (received, due) = (self.day(request.received), self.day(request.due));

@@ -28,6 +28,8 @@ texts! { struct Words {
     unseen_condition: "{}, because a policy’s approver could not read the provider’s condition",
         "{}, car une politique a été approuvée sans accès à la condition du fournisseur";
     restored: "{}, because your node was restored", "{}, car votre nœud a été restauré";
+    without_proposal: "a covering note goes only with its proposal",
+        "une note d’accompagnement n’est transmise qu’avec sa proposition";
     not_sent: "It was not sent {}: {}.", "Il n’a pas été transmis {} : {}.";
 } }
 
@@ -49,6 +51,7 @@ impl Language {
             NoAccess::Refused => words.refused,
             NoAccess::UnseenCondition => words.unseen_condition,
             NoAccess::Withheld => words.restored,
+            NoAccess::WithoutProposal => words.without_proposal,
         };
         fill(text, &[words.paused])
     }
@@ -69,7 +72,7 @@ impl Language {
 /// What people of this ministry meant to end is no alarm.
 pub(crate) const fn tone(cause: NoAccess) -> Tone {
     match cause {
-        NoAccess::Withdrawn | NoAccess::Expired | NoAccess::Annulled => Tone::Neutral,
+        NoAccess::Withdrawn | NoAccess::Expired | NoAccess::Annulled | NoAccess::WithoutProposal => Tone::Neutral,
         NoAccess::HeldBack | NoAccess::BeforeExpulsion | NoAccess::UnseenCondition | NoAccess::Withheld => {
             Tone::Waiting
         }

@@ -24,6 +24,8 @@ texts! { struct Words {
     version_lost: "A later version was lost when your node was restored. Check its text and marking, and save it again.",
         "Une version ultérieure a été perdue à la restauration de votre nœud. Vérifiez son texte et son marquage, puis \
         enregistrez-le de nouveau.";
+    without_proposal: "A covering note goes only to partners that may read its proposal.",
+        "Une note d’accompagnement n’est transmise qu’aux partenaires qui peuvent lire la proposition.";
     new_policy: "The new policy ends this access.", "La nouvelle politique de partage met fin à ce partage.";
 } }
 
@@ -54,6 +56,7 @@ impl Language {
             Obstacle::NoPolicy { .. } => words.no_policy.to_owned(),
             Obstacle::PolicyError { .. } | Obstacle::Undecided => words.policy_error.to_owned(),
             Obstacle::Forbidden { .. } | Obstacle::NotPermitted { .. } => words.not_permitted.to_owned(),
+            Obstacle::WithoutProposal { .. } => words.without_proposal.to_owned(),
             Obstacle::EndedByNewPolicy => words.new_policy.to_owned(),
         }
     }

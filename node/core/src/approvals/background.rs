@@ -14,7 +14,9 @@ crate::words! {
         Evidence = "evidence",
         /// A partner's question, or this member's.
         OpenQuestion = "open_question",
-        /// A partner's support, concern or answered question.
+        /// A partner's concern about a proposal that has no ballot, unless the partner has supported it since.
+        Concern = "concern",
+        /// Any other opinion of a partner, or an answered question.
         Opinion = "opinion",
         /// A reply of the partner whose proposal it is.
         Reply = "reply",

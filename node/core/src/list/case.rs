@@ -1,6 +1,6 @@
 //! Finds the entries, proposals and ballots that belong to one subject.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::str::FromStr;
 
@@ -185,6 +185,12 @@ pub fn entry_of_ballot(ballot: &Ballot) -> Option<&EntryId> {
             ballot.motion.entry()
         }
     }
+}
+
+/// The entry that each adopted proposal has created or amended.
+pub fn adopted_proposals(list: &ListState) -> BTreeMap<RecordId, EntryId> {
+    let adopted = list.ballots().filter(is_adopted);
+    adopted.filter_map(|ballot| Some((ballot.proposal()?, entry_of_ballot(ballot)?.clone()))).collect()
 }
 
 /// The list time at which a ballot about an entry was adopted. The list has no such time for other ballots.

@@ -17,6 +17,7 @@ use self::tie::StatedTies;
 pub use self::tie::{End, EndStatus, Tie};
 use crate::list::export::{PublicEntry, PublicList, PublishedStatus};
 use crate::list::{EntryId, Mergers};
+use crate::records::record::{RecordId, RecordKind};
 use crate::subjects::subject::{Link, Slug, SourceRecord, Subject};
 use crate::values::violation::{FieldProblem, Violations};
 
@@ -27,6 +28,8 @@ pub struct EntryGraph {
     mergers: Mergers,
     /// The entries that have each official record, after merges.
     holders: HashMap<SourceRecord, BTreeSet<EntryId>>,
+    /// The entry of each adopted proposal. Only a member's node knows these.
+    adopted: BTreeMap<RecordId, EntryId>,
     ties: BTreeMap<EntryId, Vec<Tie>>,
 }
 
@@ -75,20 +78,35 @@ impl Link {
         typed.or(of_record.flatten())
     }
 
-    /// Whether it has a name, and not only a number.
+    /// The proposal whose id it gives as its name. It never has that subject's name, as the proposal may be rejected.
+    pub fn proposal(&self) -> Option<RecordId> {
+        let id: RecordId = self.name.trim().to_ascii_uppercase().parse().ok()?;
+        (id.kind() == RecordKind::Proposal).then_some(id)
+    }
+
+    /// Whether it has a name, and not only a number or the id of a proposal.
     pub fn has_name(&self) -> bool {
-        self.number().is_none_or(|number| !self.name.trim().eq_ignore_ascii_case(&number.to_string()))
+        self.proposal().is_none()
+            && self.number().is_none_or(|number| !self.name.trim().eq_ignore_ascii_case(&number.to_string()))
     }
 }
 
 impl EntryGraph {
     /// Only the links of listed entries make ties.
     pub fn new(entries: impl IntoIterator<Item = (EntryId, LinkTargetStatus, Arc<LinkedText>)>) -> Self {
+        Self::with_proposals(entries, BTreeMap::new())
+    }
+
+    /// As [`Self::new`]. A link to one of these adopted proposals can be given the number of its entry.
+    pub fn with_proposals(
+        entries: impl IntoIterator<Item = (EntryId, LinkTargetStatus, Arc<LinkedText>)>,
+        adopted: BTreeMap<RecordId, EntryId>,
+    ) -> Self {
         let entry = |(id, standing, text)| {
             let text = if standing == LinkTargetStatus::Annulled { Arc::default() } else { text };
             (id, (standing, text))
         };
-        let mut network = Self { entries: entries.into_iter().map(entry).collect(), ..Self::default() };
+        let mut network = Self { entries: entries.into_iter().map(entry).collect(), adopted, ..Self::default() };
         for (id, (standing, _)) in &network.entries {
             if let LinkTargetStatus::MergedInto(into) = standing {
                 network.mergers.add(id.clone(), into.clone());
@@ -114,7 +132,7 @@ impl EntryGraph {
         let mut ties: BTreeMap<EntryId, StatedTies> = BTreeMap::new();
         for (id, (_, text)) in self.entries.iter().filter(|(id, _)| self.after_merges(id) == Some(id)) {
             let Some(own) = self.end(id).filter(|own| statuses.contains(&own.status)) else { continue };
-            for tie in text.links.iter().map(|link| self.tie_of(link)) {
+            for tie in self.stated_ties(text) {
                 match &tie.end.entry {
                     Some(other) if other == id => continue,
                     Some(other) if statuses.contains(&tie.end.status) => {
@@ -126,6 +144,27 @@ impl EntryGraph {
             }
         }
         Self { ties: ties.into_iter().map(|(id, ties)| (id, ties.joined())).collect(), ..self }
+    }
+
+    /// INVARIANT: a link to a proposal makes no tie until the states have adopted its number. So no id is shown as a
+    /// name, and a node shows the same network as the published list.
+    fn stated_ties<'a>(&'a self, text: &'a LinkedText) -> impl Iterator<Item = Tie> + 'a {
+        text.links.iter().filter(|link| link.proposal().is_none()).map(|link| self.tie_of(link))
+    }
+
+    /// The proposals that an entry's text links to, and that are listed by now, each with its entry.
+    pub fn listed_proposals(&self, entry: &EntryId) -> BTreeMap<RecordId, EntryId> {
+        let links = self.entries.get(entry).into_iter().flat_map(|(_, text)| &text.links);
+        let listed = |link: &Link| {
+            let proposal = link.proposal()?;
+            Some((proposal, self.end_of(link).entry.filter(|other| self.is_listed(other) && other != entry)?))
+        };
+        links.filter_map(listed).collect()
+    }
+
+    /// Whether the text of an entry has published the id of this proposal in a link.
+    pub fn has_link_to(&self, proposal: RecordId) -> bool {
+        self.entries.values().flat_map(|(_, text)| &text.links).any(|link| link.proposal() == Some(proposal))
     }
 
     /// A link, as the entry that has it sees it.
@@ -160,8 +199,7 @@ impl EntryGraph {
         let Some((LinkTargetStatus::Delisted, text)) = self.entries.get(entry) else {
             return self.ties(entry).to_vec();
         };
-        let own = text.links.iter().map(|link| self.tie_of(link));
-        let own = own.filter(|tie| tie.end.entry.as_ref() != Some(entry)).collect();
+        let own = self.stated_ties(text).filter(|tie| tie.end.entry.as_ref() != Some(entry)).collect();
         let mut ties = StatedTies { own, of_others: Vec::new() };
         for (other, theirs) in &self.ties {
             for tie in theirs.iter().filter(|tie| tie.end.entry.as_ref() == Some(entry)) {
@@ -203,10 +241,11 @@ impl EntryGraph {
         relistings
     }
 
-    /// Where a link leads: by its number, or by an official record that only one entry has.
+    /// Where a link leads: by its number, by its adopted proposal, or by an official record that only one entry has.
     pub fn end_of(&self, link: &Link) -> End {
         let by_record = || only_holder(self.holders.get(link.record.as_ref()?)?, |id| self.is_listed(id));
-        let found = link.number().or_else(by_record).and_then(|entry| self.end(&entry));
+        let by_proposal = || self.adopted.get(&link.proposal()?).cloned();
+        let found = link.number().or_else(by_proposal).or_else(by_record).and_then(|entry| self.end(&entry));
         found.unwrap_or_else(|| End { status: EndStatus::NameOnly, name: link.name.clone(), entry: None })
     }
 
@@ -234,7 +273,8 @@ impl EntryGraph {
         for (at, link) in subject.links.iter().enumerate() {
             let End { status, entry, .. } = self.end_of(link);
             let of_list = link.record.as_ref().filter(|record| record.list.as_str() == SourceRecord::AGREED);
-            let number = link.number().map(|it| it.to_string()).or_else(|| of_list.map(|it| it.id.clone()));
+            let number = link.number().or(link.proposal().and(entry.clone()));
+            let number = number.map(|it| it.to_string()).or_else(|| of_list.map(|it| it.id.clone()));
             let is_own = link.record.as_ref().is_some_and(|record| subject.source_records.contains(record));
             let problem = match (status, number) {
                 (EndStatus::NameOnly, Some(entry)) => FieldProblem::LinkToNothing { entry },
@@ -269,7 +309,8 @@ pub fn only_holder(holders: &BTreeSet<EntryId>, is_listed: impl Fn(&EntryId) -> 
 /// Whether [`EntryGraph::number`] can have made `after` of `before`, in some network.
 pub fn are_numbered(before: &[Link], after: &[Link]) -> bool {
     let becomes = |old: &Link, new: &Link| {
-        let can_lead_there = old.number().map_or(old.record.is_some(), |number| Some(number) == new.number());
+        let has_no_number_yet = old.record.is_some() || old.proposal().is_some();
+        let can_lead_there = old.number().map_or(has_no_number_yet, |number| Some(number) == new.number());
         let is_otherwise_same = *new == Link { name: new.name.clone(), record: new.record.clone(), ..old.clone() };
         old == new || (is_otherwise_same && !new.has_name() && can_lead_there)
     };

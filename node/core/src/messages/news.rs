@@ -31,6 +31,7 @@ crate::values::code::codes! {
         ProposalShared = "PROPOSAL_SHARED",
         IncidentShared = "INCIDENT_SHARED",
         EvidenceShared = "EVIDENCE_SHARED",
+        CoveringNote = "COVERING_NOTE",
         /// A partner's question or opinion on a proposal of this member.
         Commented = "COMMENTED",
         /// The originator of a proposal answered.

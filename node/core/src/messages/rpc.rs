@@ -204,6 +204,7 @@ pub const RPCS: &[Rpc] = &[
 
     Rpc::for_people("CaseService/GetCase", READERS, ["saw it in the outline of a case", "consultation dans le récapitulatif d’un dossier"]).needs_list().reads_list(),
     Rpc::for_people("CaseService/GetBackgrounds", READERS, ["saw its title beside a decision", "lecture du titre, à l’occasion d’une décision"]).needs_list(),
+    Rpc::for_people("CaseService/GetStanding", READERS, ["saw it in the table of where things stand", "consultation dans le tableau d’avancement"]).needs_list().reads_list(),
     Rpc::for_people("CaseService/GetNews", READERS, ["saw it in the news", "consultation dans les actualités"]),
 
     Rpc::for_people("TaskService/ListTasks", EVERYBODY,

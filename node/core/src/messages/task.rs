@@ -2,7 +2,7 @@
 
 mod references;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
 use jiff::civil::Date;
@@ -168,6 +168,21 @@ crate::values::code::codes! {
             received: Timestamp,
             askers: Vec<MemberId>,
         },
+        #[error(
+            "consider the concern of {} about a proposal",
+            Vec::from_iter(parties.iter().map(MemberId::as_str)).join(" and of ")
+        )]
+        ConsiderConcern = "CONSIDER_CONCERN" { proposal: RecordId, parties: Vec<MemberId> },
+        /// `note` is the newest covering note of the proposal.
+        #[error("give {} an opinion on what it proposes", proposal.originator())]
+        GiveOpinion = "GIVE_OPINION" { proposal: RecordId, note: Option<RecordId> },
+        #[error("record this member's measure on an entry that the states have adopted")]
+        AttachMeasure = "ATTACH_MEASURE" { entry: EntryId },
+        /// `numbers` has the entry that each linked proposal has become.
+        #[error("amend an entry, so that its links name entries in place of proposals")]
+        NumberLinks = "NUMBER_LINKS" { entry: EntryId, numbers: BTreeMap<RecordId, EntryId> },
+        #[error("take back from partners a record on a delisted entry, or leave it with them")]
+        TakeBackDelisted = "TAKE_BACK_DELISTED" { record: RecordId, entry: EntryId, parties: Vec<MemberId> },
         /// `proposer` has tabled the ballot, which was adopted.
         #[error("take note: other states have delisted, merged or amended an entry of this member")]
         NoteChange = "NOTE_CHANGE" { entry: EntryId, ballot: BallotId, proposer: MemberId, motion: Box<Motion> },
@@ -223,6 +238,11 @@ impl TaskKind {
             Self::TakeBackAgain { .. } => Some(Tick::ShareKept),
             Self::FollowUpRecall { .. } => Some(Tick::RecallFollowedUp),
             Self::AnswerQuestion { .. } => Some(Tick::NoReplyNeeded),
+            Self::ConsiderConcern { .. } => Some(Tick::ConcernConsidered),
+            Self::GiveOpinion { .. } => Some(Tick::NoOpinion),
+            Self::AttachMeasure { .. } => Some(Tick::NoMeasure),
+            Self::NumberLinks { .. } => Some(Tick::LinksKept),
+            Self::TakeBackDelisted { .. } => Some(Tick::LeftShared),
             Self::NoteChange { .. } => Some(Tick::ChangeNoted),
             Self::ReadEvidence { .. } => Some(Tick::EvidenceRead),
             Self::FinishErasure { is_stopped: true, .. } => Some(Tick::NotErased),
@@ -343,6 +363,16 @@ crate::words! {
         ChangeNoted = "change_noted",
         /// The ministry has read this version of a partner's evidence.
         EvidenceRead = "evidence_read",
+        /// The ministry gives no opinion on a partner's proposal.
+        NoOpinion = "no_opinion",
+        /// The ministry has considered the concerns that partners have about its proposal now.
+        ConcernConsidered = "concern_considered",
+        /// This member takes no measure on an entry.
+        NoMeasure = "no_measure",
+        /// An entry's links are to keep the ids of their proposals.
+        LinksKept = "links_kept",
+        /// Partners may keep a record on a delisted entry.
+        LeftShared = "left_shared",
     }
 }
 
@@ -354,7 +384,7 @@ impl Tick {
 
     /// Whether what its task is about can change or grow. Its id may then say what was shown, after a slash.
     pub const fn covers_what_was_shown(self) -> bool {
-        matches!(self, Self::EvidenceRead | Self::NoReplyNeeded)
+        matches!(self, Self::EvidenceRead | Self::NoReplyNeeded | Self::ConcernConsidered | Self::NoOpinion)
     }
 
     /// Where its tasks come from.
@@ -364,7 +394,8 @@ impl Tick {
             Self::LateRequestKept => TaskSource::Approvals,
             Self::ApplicantTold => TaskSource::Delistings,
             Self::MeasureKept | Self::ChangeNoted | Self::EvidenceRead => TaskSource::Entries,
-            Self::NoReplyNeeded => TaskSource::Questions,
+            Self::NoOpinion | Self::NoMeasure | Self::LinksKept | Self::LeftShared => TaskSource::Rounds,
+            Self::NoReplyNeeded | Self::ConcernConsidered => TaskSource::Questions,
             Self::AuthorityTold => TaskSource::Dossiers,
             Self::CourtTold | Self::RecordsKept | Self::LeftPaused | Self::ShareKept | Self::RecallFollowedUp => {
                 TaskSource::Releases
@@ -388,6 +419,11 @@ impl Tick {
             Self::NoReplyNeeded => "answer_question",
             Self::ChangeNoted => "note_change",
             Self::EvidenceRead => "read_evidence",
+            Self::NoOpinion => "give_opinion",
+            Self::ConcernConsidered => "consider_concern",
+            Self::NoMeasure => "attach_measure",
+            Self::LinksKept => "number_links",
+            Self::LeftShared => "take_back_delisted",
             Self::LateRequestKept => "undo_late_request",
         }
     }
@@ -420,6 +456,7 @@ crate::words! {
         Approvals = "approvals",
         Ballots = "ballots",
         Entries = "entries",
+        Rounds = "rounds",
         Annulments = "annulments",
         Gaps = "gaps",
         Imports = "imports",

@@ -33,6 +33,7 @@ impl MessageRole {
     /// The role of a record with this content.
     pub fn of(record: RecordId, body: &ReadBody) -> Self {
         match body {
+            ReadBody::Opinion(opinion) if opinion.covering_note().is_some() => Self::Other,
             ReadBody::Opinion(opinion) if opinion.about.originator() == record.originator() => Self::Reply,
             ReadBody::Opinion(opinion) if opinion.stance == Stance::Question => Self::Question,
             _ => Self::Other,

@@ -2,6 +2,7 @@
 
 mod compatibility;
 mod content;
+mod covering_note;
 mod delisting;
 mod evidence;
 mod evidence_sources;
@@ -22,6 +23,7 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 
 pub use content::SourcesBody;
+pub use covering_note::CoveringNote;
 pub use evidence::{Evidence, EvidenceRead, NotAppended};
 pub use evidence_sources::{Collected, CustodyEvent, EvidenceSources};
 pub use incident::{Attribution, Incident, IncidentRead};
@@ -186,6 +188,7 @@ impl Document {
     /// The title of its newest form.
     pub fn title_code(&self) -> Title {
         match self {
+            Self::Opinion(note) if note.covering_note().is_some() => Title::CoveringNote { proposal: note.about },
             Self::Opinion(_) => self.clone().upgraded().content().title(),
             _ => self.content().title(),
         }
@@ -194,6 +197,12 @@ impl Document {
     /// The partner's record that it answers. It may only be sent to that record's originator.
     pub fn about(&self) -> Option<RecordId> {
         self.content().about()
+    }
+
+    /// The own proposal that it goes with, if it is a covering note. `id` is that of its own record.
+    pub fn accompanied(&self, id: RecordId) -> Option<RecordId> {
+        let Self::Opinion(opinion) = self else { return None };
+        (opinion.about.originator() == id.originator() && opinion.covering_note().is_some()).then_some(opinion.about)
     }
 
     /// What it points to. Readers see only the links that they may discover.
@@ -224,6 +233,7 @@ impl ReadBody {
     /// As [`Document::title_code`].
     pub fn title_code(&self) -> Title {
         match self {
+            Self::Opinion(note) if note.covering_note().is_some() => Title::CoveringNote { proposal: note.about },
             Self::Opinion(_) => self.clone().upgraded().named().title(),
             _ => self.named().title(),
         }

@@ -156,6 +156,11 @@ impl Marking {
         }
     }
 
+    /// Whether some people who are cleared for `other` are not cleared for this marking.
+    pub fn is_more_secret_than(&self, other: &Self) -> bool {
+        self.tier > other.tier || !self.compartments.is_subset(&other.compartments)
+    }
+
     /// Whether this marking is at least as strict as `other` in every respect.
     pub fn is_at_least(&self, other: &Self) -> bool {
         self.tier >= other.tier

@@ -37,6 +37,8 @@ crate::words! {
         UnseenCondition = "unseen_condition",
         /// Paused: the share came back with a backup, and the party has not shown that it has as much.
         Withheld = "withheld",
+        /// It is a covering note, and the party may not read its proposal.
+        WithoutProposal = "without_proposal",
     }
 }
 
@@ -65,6 +67,7 @@ impl NoAccess {
             Self::NotReleasable => "the marking does not allow that",
             Self::Expired => "the share has expired",
             Self::Withdrawn => "the record was withdrawn or recalled",
+            Self::WithoutProposal => "a covering note goes only with its proposal",
             Self::HeldBack => "its node needs an upgrade",
             Self::Refused => "its node has refused the marking as above its ceiling. Sharing again resends it",
             Self::Annulled => paused!(", because its entry was annulled"),

@@ -48,6 +48,8 @@ crate::values::code::codes! {
         /// It names no cause, because a link to an annulled proposal may be hidden.
         #[error("{}", PAUSED)]
         ShareFrozen = "SHARE_FROZEN" { party: MemberId },
+        #[error("it is the covering note of a proposal that {party} may not read")]
+        WithoutProposal = "WITHOUT_PROPOSAL" { party: MemberId },
         #[error("there is no policy for {party}: write one and put it into force")]
         NoPolicy = "NO_POLICY" { party: MemberId },
         #[error("`{policy}` cannot be evaluated, which denies {}: correct it", join(actions, "and"))]

@@ -5,5 +5,5 @@ mod key;
 mod known;
 
 pub use self::chain::{ChainOfCommand, ChainRow};
-pub use self::key::key;
+pub use self::key::{is_same, key};
 pub use self::known::{Attack, KnownAttacks};

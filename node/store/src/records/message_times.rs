@@ -71,7 +71,7 @@ impl MessageTimes {
             .await
     }
 
-    /// The times of these records. Those that were exchanged before migration 37, or after a restored backup, have none.
+    /// The times of these records. Those exchanged before migration 37, or after a restored backup, have none.
     #[boxed]
     pub async fn of(&self, records: &[RecordId]) -> Result<BTreeMap<MessageKey, Timestamp>, StoreError> {
         let keys: Vec<String> = records.iter().map(RecordId::to_string).collect();

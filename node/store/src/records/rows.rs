@@ -81,6 +81,8 @@ pub(crate) async fn insert_version(
     sealed_title::keep_own(connection, key, id, &revision.document).await?;
     query("DELETE FROM record_link WHERE record = $1").bind(id.to_string()).execute(&mut *connection).await?;
     let mut links: Vec<String> = revision.document.links().iter().map(ToString::to_string).collect();
+    // The row makes a covering note be decided again whenever its proposal is.
+    links.extend(revision.document.accompanied(id).map(|proposal| proposal.to_string()));
     links.sort();
     links.dedup();
     let rows = links.into_iter().map(|target| [Value::from(id.to_string()), target.into()]).collect();

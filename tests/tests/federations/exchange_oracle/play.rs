@@ -323,7 +323,7 @@ impl Play {
             .node()
             .records
             .sharing
-            .request_opinion(&test_node.operator, id(&about), Stance::Question, Some(text.into()))
+            .request_opinion(&test_node.operator, [id(&about)].into(), Stance::Question, Some(text.into()))
             .await
             .unwrap();
         test_node.approve(&asked).await;

@@ -434,6 +434,9 @@ impl Caller<'_> {
                 let (tick, ids) = ("printouts_destroyed".to_owned(), vec![subject.recall.clone()]);
                 v1::TickTasksRequest { tick, ids, undo: true, ..Default::default() }.encode_to_vec()
             }
+            "CaseService/GetStanding" => {
+                v1::GetStandingRequest { name: "nobody".to_owned(), ..Default::default() }.encode_to_vec()
+            }
             "CaseService/GetNews" => v1::GetNewsRequest::default().encode_to_vec(),
             "BallotService/AcknowledgeBallot" => {
                 v1::AcknowledgeBallotRequest { ballot: silent.clone(), ..Default::default() }.encode_to_vec()

@@ -158,9 +158,10 @@ pub(super) fn show_unknown(page: &mut Page, details: &Value) {
 
 /// Shows a request for delisting, its refusal, or an answer as what it is, even if it is stored as an opinion.
 fn upgrade(record: &mut RecordDetails) {
-    if record.is_answer() {
+    let note = record.covering_note().map(|_| "none: this is the covering note of your own proposal");
+    if let Some(what) = note.or(record.is_answer().then_some("none: this is an answer about your own proposal")) {
         if let Some(stance) = record.document.get_mut("stance") {
-            *stance = json!("none: this is an answer about your own proposal");
+            *stance = json!(what);
         }
     } else if let Some(document) = record.own_document()
         && let Ok(json) = serde_json::from_slice(&document.to_json())

@@ -18,7 +18,8 @@ const IDS_MAX: usize = 1_000;
 #[derive(Debug, Clone, Args)]
 pub(super) struct TickOptions {
     /// printouts_destroyed, applicant_told, measure_kept, authority_told, court_told, records_kept, left_paused,
-    /// share_kept, not_erased, late_request_kept, recall_followed_up, no_reply_needed, change_noted or evidence_read
+    /// share_kept, not_erased, late_request_kept, recall_followed_up, no_reply_needed, change_noted, evidence_read,
+    /// no_opinion, concern_considered, no_measure, links_kept or left_shared
     #[arg(value_name = "WHAT", value_parser = typed::word::<Tick>)]
     tick: Tick,
     /// The recalls, delisting requests, entries, changes of dossiers, records or parties that the tasks are about

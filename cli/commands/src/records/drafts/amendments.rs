@@ -1,11 +1,10 @@
-//! The amendments that add links to listed entries.
+//! The amendments that add links to listed entries, or give their links numbers.
 
 use comity_client::Node;
-use comity_client::answer::{DraftWrite, Entry, EntryFilter};
+use comity_client::answer::{DraftWrite, Entry, EntryFilter, LinkAmendment};
+use comity_core::Marking;
 use comity_core::list::EntryId;
 use comity_core::records::proposal::Proposal;
-use comity_core::values::canonical;
-use comity_core::{Marking, sha256};
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 
@@ -41,12 +40,10 @@ pub(super) async fn rows(
             continue;
         }
         let mut proposal = before.clone();
-        links.iter().for_each(|link| link.add_to(&mut proposal.subject, Some(&entry.id)));
+        links.iter().for_each(|link| link.add_to(&mut proposal.subject, &entry.id.to_string()));
         if proposal != before {
-            // The same links for the same text give the same draft.
-            let key = canonical::Hex32(sha256(&canonical::to_vec(&(&entry.id, proposal.public_part())))).to_string();
             (row.result, row.changes) = (RowResult::Created, Change::all(Some(&before), &proposal));
-            row.write = Some(DraftWrite::Amend { text_sha256: entry.text_sha256(), entry: entry.id, key, proposal });
+            row.write = Some(DraftWrite::amending(&entry, proposal));
         }
         rows.push(row);
     }
@@ -55,4 +52,23 @@ pub(super) async fn rows(
     }
     check_count(rows.iter().filter(|row| row.write.is_some()).count(), "select fewer with --programme or --text")?;
     Ok(rows)
+}
+
+/// A row for each entry of this member that links to a proposal which is listed by now.
+pub(super) async fn numbering_rows(node: &Node) -> Result<Vec<Row>, Failure> {
+    let found = LinkAmendment::all(node).await;
+    let found = found.map_err(|error| CallContext::about("the entries", "comity tasks").refused(error))?;
+    if found.is_empty() {
+        let failure = Failure::new(Exit::NotFound, "no link of this member's entries waits for a number");
+        return Err(failure.next("comity tasks"));
+    }
+    let row = |LinkAmendment { entry, before, after }: LinkAmendment| Row {
+        name: entry.subject.clone(),
+        entry: Some(entry.id.clone()),
+        result: RowResult::Created,
+        changes: Change::all(Some(&before), &after),
+        write: Some(DraftWrite::amending(&entry, after)),
+        ..Row::default()
+    };
+    Ok(found.into_iter().map(row).collect())
 }

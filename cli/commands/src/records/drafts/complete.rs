@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use clap::{ArgGroup, Args};
+use comity_client::Node;
 use comity_client::answer::Draft;
 use comity_core::list::EntryId;
 use comity_core::official::gaps::{common_grounds, with_statement};
@@ -24,6 +25,8 @@ use crate::records::marking::MarkingOptions;
 
 /// A larger file has more characters than a statement can have.
 const FILE_MAX_BYTES: u64 = 1024 * 1024;
+/// More drafts than this do not fit into a suggested command.
+const NAMED_MAX: usize = 50;
 /// An entry's case is amended one entry at a time.
 const NOT_FOR_ENTRIES: [&str; 5] = ["ids", "incomplete", "statement", "statement_file", "involvement"];
 
@@ -43,8 +46,8 @@ pub(crate) struct CompleteOptions {
     /// assists or associated; it replaces what the drafts say
     #[arg(long, value_name = "WORD", value_delimiter = ',', group = "case")]
     involvement: Vec<Involvement>,
-    /// A link to add, such as employed_by=CW-2026-0001, or front_for=us-ofac-sdn:9352 if the other end has no entry
-    /// yet; can be repeated
+    /// A link to add, such as employed_by=CW-2026-0001; if the other end has no entry yet, give the id of your proposal
+    /// for it, or a record such as us-ofac-sdn:9352. It replaces a link that has only that name; can be repeated
     #[arg(long, value_name = "RELATION=TARGET", value_parser = TypedLink::parse, group = "case")]
     link: Vec<TypedLink>,
     /// Select listed entries instead of drafts, and draft an amendment with the link for each; needs --tier
@@ -53,6 +56,9 @@ pub(crate) struct CompleteOptions {
     /// The same, for these entries
     #[arg(long, value_name = "ENTRY", value_delimiter = ',', group = "entries")]
     entry: Vec<EntryId>,
+    /// Draft an amendment of each own entry that links to a proposal which is listed by now, with that entry's number
+    #[arg(long, group = "case", conflicts_with_all = NOT_FOR_ENTRIES, conflicts_with_all = ["link", "entries", "tier"])]
+    number_links: bool,
     #[command(flatten)]
     marking: MarkingOptions,
     #[command(flatten)]
@@ -60,6 +66,9 @@ pub(crate) struct CompleteOptions {
 }
 
 pub(super) async fn run(options: CompleteOptions, session: &mut Session<'_>) -> Result<(), Failure> {
+    if options.number_links {
+        return number_links(&options, session).await;
+    }
     if options.marking.is_given() && !options.listed && options.entry.is_empty() {
         return Err(Failure::usage("--tier marks the amendments of --listed or --entry; drafts keep their markings"));
     }
@@ -83,13 +92,7 @@ pub(super) async fn run(options: CompleteOptions, session: &mut Session<'_>) -> 
         session.output.working("reading the entries");
         let named = [options.entry, options.selection.entries()?].concat();
         let rows = amendments::rows(&node, (named, &options.selection), &links, &marking).await?;
-        saving::save(&node, rows, MissingRows::default(), options.save, session).await?;
-        session.output.note(if options.save.dry_run {
-            "next:  repeat this without --dry-run"
-        } else {
-            "next:  comity proposal table --all-drafts"
-        });
-        return Ok(());
+        return save_amendments(&node, rows, options.save, session).await;
     }
     session.output.working("reading the drafts");
     let drafts = options.selection.drafts(&node, Whose::Own, options.save.dry_run, session).await?;
@@ -97,7 +100,32 @@ pub(super) async fn run(options: CompleteOptions, session: &mut Session<'_>) -> 
     if let Some(replaced) = replaced {
         session.output.note(&format!("the statement replaces this text:\n{}", clean(&replaced)));
     }
-    saving::save(&node, rows, MissingRows::default(), options.save, session).await
+    saving::save(&node, rows, MissingRows::default(), options.save, session).await.map(drop)
+}
+
+async fn number_links(options: &CompleteOptions, session: &mut Session<'_>) -> Result<(), Failure> {
+    if options.selection.is_given() {
+        return Err(Failure::usage("--number-links finds its entries itself: leave the selection out"));
+    }
+    let node = session.node_for_long().await?;
+    save_amendments(&node, amendments::numbering_rows(&node).await?, options.save, session).await
+}
+
+async fn save_amendments(
+    node: &Node,
+    rows: Vec<Row>,
+    options: SaveOptions,
+    session: &mut Session<'_>,
+) -> Result<(), Failure> {
+    let drafts = saving::save(node, rows, MissingRows::default(), options, session).await?;
+    let ids: Vec<String> = drafts.iter().map(ToString::to_string).collect();
+    match ids.len() {
+        _ if options.dry_run => session.output.note("next:  repeat this without --dry-run"),
+        0 => {}
+        1..=NAMED_MAX => session.output.note(&format!("next:  comity proposal table {}", ids.join(" "))),
+        _ => session.output.note("next:  comity proposal table --all-drafts"),
+    }
+    Ok(())
 }
 
 /// Also returns the earlier statement that is replaced: the one that most drafts have. Any other may have a draft's own reasons in it.
@@ -125,7 +153,7 @@ pub(super) fn rows(
             return Row::of(draft, Err(problem.to_owned()));
         }
         let mut linked = draft.proposal.clone();
-        links.iter().for_each(|link| link.add_to(&mut linked.subject, None));
+        links.iter().for_each(|link| link.add_to(&mut linked.subject, &draft.id.to_string()));
         // A link alone can come before the case.
         let has_case = statement.is_some() || !involvement.is_empty();
         Row::of(draft, if has_case { complete_proposal(&linked, statement, involvement) } else { Ok(linked) })

@@ -73,7 +73,7 @@ pub(super) async fn run(options: ImportOptions, session: &mut Session<'_>) -> Re
         drafts.extend(Draft::list(&node, &others).await.map_err(drafts_failure)?);
     }
     drafts.retain(|draft| ids.binary_search(&draft.id).is_ok());
-    saving::save(&node, file.compare(&drafts), missing, options.save, session).await
+    saving::save(&node, file.compare(&drafts), missing, options.save, session).await.map(drop)
 }
 
 async fn create(options: ImportOptions, session: &mut Session<'_>) -> Result<(), Failure> {
@@ -90,5 +90,5 @@ async fn create(options: ImportOptions, session: &mut Session<'_>) -> Result<(),
              counts as new, because you have corrected its name, its reference, or without one its date of birth",
         );
     }
-    saving::save(&node, rows, MissingRows::default(), options.save, session).await
+    saving::save(&node, rows, MissingRows::default(), options.save, session).await.map(drop)
 }

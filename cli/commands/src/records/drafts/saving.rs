@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use clap::Args;
 use comity_client::Node;
 use comity_client::answer::{DraftWrite, DraftWritten};
-use comity_core::counted;
 use comity_core::messages::reason::Reason;
+use comity_core::{RecordId, counted};
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use serde::Serialize;
@@ -36,13 +36,14 @@ struct SavedView<'a> {
     missing: &'a [MissingDraft],
 }
 
+/// Returns the drafts of the rows.
 pub(super) async fn save(
     node: &Node,
     mut rows: Vec<Row>,
     mut missing: MissingRows,
     options: SaveOptions,
     session: &mut Session<'_>,
-) -> Result<(), Failure> {
+) -> Result<Vec<RecordId>, Failure> {
     session.output.working("checking the drafts");
     let checked = DraftWrite::check_all(node, &writes(&rows)).await.map_err(drafts_failure)?;
     note_results(&mut rows, checked);
@@ -72,7 +73,7 @@ pub(super) async fn save(
     missing.notes().iter().for_each(|note| session.output.note(note));
     withdrawn?;
     match count(&rows, RowResult::Refused) {
-        0 => Ok(()),
+        0 => Ok(rows.iter().filter_map(|row| row.id).collect()),
         refused => {
             let is_conflict = |row: &Row| matches!(row.reason, Some(Reason::VersionChanged | Reason::RecordState));
             let exit = if rows.iter().any(is_conflict) { Exit::Conflict } else { Exit::Error };

@@ -110,6 +110,7 @@ fn next_step(record: RecordId, obstacle: &Obstacle) -> Option<String> {
         | Obstacle::PolicyError { .. }
         | Obstacle::Forbidden { .. }
         | Obstacle::NotPermitted { .. }
+        | Obstacle::WithoutProposal { .. }
         | Obstacle::Undecided
         | Obstacle::EndedByNewPolicy => None,
     }

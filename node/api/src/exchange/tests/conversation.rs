@@ -68,7 +68,8 @@ async fn take(sides: &mut [Side<'_>; 2], proposal: RecordId, step: Step) {
         }
         Step::Write(_) => {
             let author = of(node, "operator", "desk-1");
-            let asked = node.records.sharing.request_opinion(&author, proposal, Stance::Question, Some("Why?".into()));
+            let asked =
+                node.records.sharing.request_opinion(&author, [proposal].into(), Stance::Question, Some("Why?".into()));
             side.waiting.push(request(node, asked.await.unwrap()).await);
         }
         Step::Approve(..) if side.waiting.is_empty() => {}

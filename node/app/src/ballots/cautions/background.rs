@@ -11,7 +11,7 @@ use comity_core::approvals::approval::CautionCode;
 use comity_core::approvals::background::{BackgroundKind, case_of_command, last_decision};
 use comity_core::list::{Case, CaseId, ListState};
 use comity_core::records::conversation::MessageRole;
-use comity_core::records::document::{LinkTarget, Title};
+use comity_core::records::document::{LinkTarget, Stance, Title};
 use comity_core::{Marking, MemberId, RecordId, RecordKind, SpiffeId, Timestamp, VersionId};
 
 use crate::ballots::cautions::BallotCautions;
@@ -20,7 +20,7 @@ use crate::delistings::DelistingState;
 use crate::error::AppError;
 use crate::policies::annulled::Amends;
 use crate::records::Position;
-use crate::records::reading::questions::{Conversation, role};
+use crate::records::reading::questions::{Conversation, received_stance, role};
 use crate::records::reading::related::link_targets;
 use crate::records::view::RecordView;
 
@@ -47,6 +47,8 @@ pub struct BackgroundItem {
 struct DecidedCase {
     targets: BTreeSet<LinkTarget>,
     last_decision: Option<Timestamp>,
+    /// Its proposals that have no ballot which is open or has adopted them.
+    untabled: BTreeSet<RecordId>,
 }
 
 impl Background {
@@ -55,7 +57,10 @@ impl Background {
         let is_settled = |kind| {
             !matches!(
                 kind,
-                BackgroundKind::NewEvidence | BackgroundKind::OpenQuestion | BackgroundKind::DelistingRequest
+                BackgroundKind::NewEvidence
+                    | BackgroundKind::OpenQuestion
+                    | BackgroundKind::Concern
+                    | BackgroundKind::DelistingRequest
             )
         };
         let mut ranked: Vec<_> =
@@ -69,11 +74,14 @@ impl Background {
     /// Why its decision needs attention. These name no record, so that a batch can show them for all its items.
     pub(crate) fn cautions(&self) -> Vec<CautionCode> {
         let of_kind = |kind| self.items.iter().filter(move |item| item.kind == kind);
-        let askers: BTreeSet<MemberId> =
-            of_kind(BackgroundKind::OpenQuestion).map(|it| it.record.originator()).collect();
-        let question = (!askers.is_empty()).then(|| CautionCode::OpenQuestion { askers: askers.into_iter().collect() });
-        let evidence = of_kind(BackgroundKind::NewEvidence).next().map(|_| CautionCode::NewEvidence);
-        evidence.into_iter().chain(question).collect()
+        let senders = |kind| {
+            let senders: BTreeSet<MemberId> = of_kind(kind).map(|item| item.record.originator()).collect();
+            Some(Vec::from_iter(senders)).filter(|senders| !senders.is_empty())
+        };
+        let evidence = senders(BackgroundKind::NewEvidence).map(|_| CautionCode::NewEvidence);
+        let question = senders(BackgroundKind::OpenQuestion).map(|askers| CautionCode::OpenQuestion { askers });
+        let concern = senders(BackgroundKind::Concern).map(|parties| CautionCode::Concern { parties });
+        [evidence, question, concern].into_iter().flatten().collect()
     }
 }
 
@@ -101,9 +109,11 @@ impl BallotCautions {
         let background = |case: &DecidedCase| {
             let on_case = evidence.iter().filter(|(_, links)| links.iter().any(|link| case.targets.contains(link)));
             let mut items: Vec<_> = on_case.map(|(record, _)| item(record, case.kind_of_evidence(record))).collect();
-            for conversation in case.proposals().filter_map(|proposal| conversations.get(&proposal)) {
+            for (proposal, conversation) in case.proposals().filter_map(|id| conversations.get_key_value(&id)) {
+                let doubts = if case.untabled.contains(proposal) { doubts(conversation) } else { BTreeMap::new() };
                 for record in &conversation.records {
-                    let kind = requests.get(&record.id()).copied().or_else(|| kind_of_message(conversation, record));
+                    let kind = requests.get(&record.id()).or(doubts.get(&record.id())).copied();
+                    let kind = kind.or_else(|| kind_of_message(conversation, record));
                     items.extend(kind.map(|kind| item(record, kind)));
                 }
             }
@@ -183,7 +193,7 @@ impl BallotCautions {
 
 impl DecidedCase {
     fn of(list: &ListState, ids: &[CaseId], own: MemberId) -> Self {
-        let mut decided = Self { targets: BTreeSet::new(), last_decision: None };
+        let mut decided = Self { targets: BTreeSet::new(), last_decision: None, untabled: BTreeSet::new() };
         for id in ids {
             let case = Case::of(list, id);
             decided.last_decision = decided.last_decision.max(last_decision(list, &case, own));
@@ -193,6 +203,7 @@ impl DecidedCase {
                 decided.targets.insert(LinkTarget::Record(*proposal));
             }
         }
+        decided.untabled = decided.proposals().filter(|proposal| list.ballot_of(*proposal).is_none()).collect();
         decided
     }
 
@@ -226,6 +237,15 @@ fn is_opinion(record: &RecordView) -> bool {
     record.upgraded_kind() == RecordKind::Opinion
 }
 
+/// What partners have against a proposal that is yet to be tabled. An edit ends their shares, and so their questions
+/// are not open any more, but it answers none.
+fn doubts(conversation: &Conversation) -> BTreeMap<RecordId, BackgroundKind> {
+    let is_question = |record: &&RecordView| received_stance(record) == Some(Stance::Question);
+    let questions = conversation.records.iter().filter(is_question).filter(|it| !conversation.has_reply_to(it.id()));
+    let questions = questions.map(|question| (question.id(), BackgroundKind::OpenQuestion));
+    questions.chain(conversation.concerns().into_iter().map(|it| (it.id(), BackgroundKind::Concern))).collect()
+}
+
 /// `None` for what this member has said itself, unless it is a question without a reply.
 fn kind_of_message(conversation: &Conversation, record: &RecordView) -> Option<BackgroundKind> {
     match record {
@@ -240,7 +260,7 @@ fn kind_of_message(conversation: &Conversation, record: &RecordView) -> Option<B
 const fn group(kind: BackgroundKind) -> u8 {
     match kind {
         BackgroundKind::NewEvidence | BackgroundKind::Evidence => 0,
-        BackgroundKind::OpenQuestion | BackgroundKind::Opinion | BackgroundKind::Reply => 1,
+        BackgroundKind::OpenQuestion | BackgroundKind::Concern | BackgroundKind::Opinion | BackgroundKind::Reply => 1,
         BackgroundKind::DelistingRequest | BackgroundKind::RefusedRequest | BackgroundKind::Unknown => 2,
     }
 }

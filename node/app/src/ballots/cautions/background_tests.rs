@@ -48,7 +48,7 @@ async fn a_tabling_needs_attention_for_a_partners_evidence_and_an_open_question_
     let own = own_evidence(&node, proposal).await;
     own_evidence(&node, node.draft().await.id).await;
     let opinion = |stance| json!({"about": proposal, "stance": stance, "text": "Why?"});
-    let concern = received(&node, RecordKind::Opinion, "restricted", opinion("concern")).await;
+    let support = received(&node, RecordKind::Opinion, "restricted", opinion("support")).await;
     assert_eq!(cautions().await, []);
 
     let alibi = evidence_from_germany(&node, "restricted", proposal).await;
@@ -59,7 +59,7 @@ async fn a_tabling_needs_attention_for_a_partners_evidence_and_an_open_question_
             (alibi, BackgroundKind::NewEvidence),
             (own, BackgroundKind::Evidence),
             (question, BackgroundKind::OpenQuestion),
-            (concern, BackgroundKind::Opinion),
+            (support, BackgroundKind::Opinion),
         ]
     );
     assert_eq!(cautions().await, [CautionCode::NewEvidence, CautionCode::OpenQuestion { askers: vec![member("DE")] }]);

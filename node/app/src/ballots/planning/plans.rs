@@ -134,6 +134,7 @@ impl BallotPlanner {
         let proposal = proposal_of(row)?;
         self.check_new_ballot(row.id, amends)?;
         self.record_sharing.ensure_no_waiting_correction(row).await?;
+        self.record_editor.check_links_to_proposals(Some(row.id), &row.document, &[]).await?;
         let part = proposal.public_part();
         part.check_case().map_err(AppError::from)?;
         let mut violations = Violations::default();

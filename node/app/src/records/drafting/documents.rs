@@ -39,6 +39,7 @@ impl RecordEditor {
             check_answer(self.members.member(), about, &of, document.marking(), &mut violations);
         }
         violations.into_result()?;
+        self.check_links_to_proposals(None, &document, &[]).await?;
         Ok(document)
     }
 

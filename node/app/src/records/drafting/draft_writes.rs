@@ -173,8 +173,11 @@ impl RecordEditor {
         };
         let document = self.check_document(author, RecordKind::Proposal, document).await?;
         let drafts = self.drafts_of_key(author, key).await.map_err(InternalError::Store)?;
-        for &(id, is_erased) in &drafts {
-            if !is_erased && ensure_not_taken_back(&self.visibility.own_row(author, id).await?).is_ok() {
+        for &(id, _) in drafts.iter().filter(|(_, is_erased)| !is_erased) {
+            let row = self.visibility.own_row(author, id).await?;
+            // INVARIANT: the caller goes on to table an amendment as the text that it sent, so an edited one is not it.
+            let is_edited = base.is_some() && row.document.read_body() != document.read_body();
+            if !is_edited && ensure_not_taken_back(&row).is_ok() {
                 return Ok(CheckedDraft::Existing(id));
             }
         }

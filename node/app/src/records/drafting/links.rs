@@ -1,13 +1,15 @@
 //! Gives a draft's links the numbers of their entries, so that no name stays in the proof if that entry is annulled.
+//! Checks its links to other proposals.
 
 use std::collections::BTreeSet;
 
-use comity_core::SpiffeId;
 use comity_core::records::document::Document;
+use comity_core::{FieldProblem, MemberId, RecordId, SpiffeId, Violations};
 use comity_store::records::{NewRecord, Revision, StoredRecord};
 
-use crate::error::AppError;
+use crate::error::{AppError, InternalError};
 use crate::records::drafting::RecordEditor;
+use crate::records::ensure_not_taken_back;
 
 impl RecordEditor {
     /// Returns whether the document has changed.
@@ -20,6 +22,44 @@ impl RecordEditor {
         // A number can be longer than a name, so the size is checked again.
         *document = Document::from_json(document.kind(), &document.to_json())?;
         Ok(true)
+    }
+
+    /// Checks the links to other proposals of a text that is saved, shared with `parties`, or tabled. `own` is its id.
+    ///
+    /// INVARIANT: whoever reads a link learns that its proposal exists, so that one is not more secret. The error is
+    /// the same for one that does not exist.
+    pub(crate) async fn check_links_to_proposals(
+        &self,
+        own: Option<RecordId>,
+        document: &Document,
+        parties: &[MemberId],
+    ) -> Result<(), AppError> {
+        let Document::Proposal(proposal) = document else { return Ok(()) };
+        let mut violations = Violations::default();
+        for (at, link) in proposal.subject.links.iter().enumerate() {
+            let Some(id) = link.proposal() else { continue };
+            let network = self.agreed_list.network().await?;
+            // These ids are public, or get a number before they could be.
+            if network.has_link_to(id) || network.end_of(link).entry.is_some() {
+                continue;
+            }
+            let row = self.store.records().get(id).await.map_err(InternalError::Store)?;
+            let marking =
+                row.as_ref().filter(|row| ensure_not_taken_back(row).is_ok()).map(|row| row.document.marking());
+            let problem = match marking.filter(|marking| !marking.is_more_secret_than(&proposal.marking)) {
+                _ if own == Some(id) => FieldProblem::LinkToItself,
+                None => FieldProblem::LinkToProposal { proposal: id.to_string() },
+                Some(marking) => {
+                    let Some(&party) = parties.iter().find(|it| !marking.releasable_to.contains(it)) else { continue };
+                    let problem =
+                        format!("links to {id}, whose marking does not name {party}: edit that marking first");
+                    violations.push("parties", FieldProblem::NotReleasableTo { party }.explained(problem));
+                    continue;
+                }
+            };
+            violations.push(format!("subject.links[{at}]"), problem);
+        }
+        Ok(violations.into_result()?)
     }
 
     /// The stored document in place of a new one that differs only by the numbers that its links got since, or by the

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::records::conversation::{self, Message, MessageRole};
-use comity_core::records::document::ReadBody;
+use comity_core::records::document::{CoveringNote, ReadBody, Stance};
 use comity_core::sharing::holder::HolderState;
 use comity_core::sharing::release::ReleaseLevel;
 use comity_core::{MemberId, RecordId, RecordKind, SpiffeId, Timestamp};
@@ -34,6 +34,40 @@ impl Conversation {
         open.sort_by_key(|record| record.time());
         open
     }
+
+    /// The concern of each partner that has not supported the proposal since.
+    pub(crate) fn concerns(&self) -> Vec<&RecordView> {
+        let mut positions: Vec<(&RecordView, Stance)> =
+            self.records.iter().filter_map(|record| Some((record, received_stance(record)?))).collect();
+        positions.retain(|(_, stance)| *stance != Stance::Question);
+        positions.sort_by_key(|(record, _)| record.arrival());
+        let newest: BTreeMap<MemberId, _> = positions.into_iter().map(|it| (it.0.id().originator(), it)).collect();
+        newest.into_values().filter(|(_, stance)| *stance == Stance::Concern).map(|(record, _)| record).collect()
+    }
+
+    /// Whether the sender of a message has got a reply since.
+    pub(crate) fn has_reply_to(&self, record: RecordId) -> bool {
+        let mut received = self.messages.iter().filter(|(message, _)| message.record == record);
+        received.any(|(message, _)| conversation::is_answered(message, &self.messages))
+    }
+
+    /// The newest covering note.
+    pub(crate) fn covering_note(&self) -> Option<(&RecordView, CoveringNote)> {
+        let notes = self.records.iter().filter_map(|record| Some((record, covering_note(record)?)));
+        notes.max_by_key(|(record, _)| record.arrival())
+    }
+}
+
+/// The stance of a partner's opinion on a proposal of another member. `None` for any other record.
+pub(crate) fn received_stance(record: &RecordView) -> Option<Stance> {
+    let RecordView::Received(copy) = record else { return None };
+    let ReadBody::Opinion(opinion) = copy.body.clone()?.upgraded() else { return None };
+    (opinion.about.originator() != copy.record.originator()).then_some(opinion.stance)
+}
+
+pub(crate) fn covering_note(record: &RecordView) -> Option<CoveringNote> {
+    let ReadBody::Opinion(opinion) = record.body()? else { return None };
+    opinion.covering_note().filter(|_| opinion.about.originator() == record.id().originator())
 }
 
 impl RecordReader {
@@ -46,13 +80,13 @@ impl RecordReader {
         Ok(self.conversations(person, &[proposal].into()).await?.remove(&proposal).unwrap_or_default())
     }
 
-    /// The conversations in which a partner has asked a question, by their proposals.
-    pub(crate) async fn conversations_with_questions(
+    /// The conversations in which a partner has a question or a concern, by their proposals.
+    pub(crate) async fn conversations_with_doubts(
         &self,
         person: &SpiffeId,
     ) -> Result<BTreeMap<RecordId, Conversation>, AppError> {
-        let is_question = |record: &RecordView| role(record) == MessageRole::Question;
-        let asked = self.all_of(person, RecordKind::Opinion, &is_question, Position::RECEIVED).await?;
+        let has_doubt = |it: &RecordView| matches!(received_stance(it), Some(Stance::Question | Stance::Concern));
+        let asked = self.all_of(person, RecordKind::Opinion, &has_doubt, Position::RECEIVED).await?;
         self.conversations(person, &asked.iter().filter_map(RecordView::about).collect()).await
     }
 
@@ -101,13 +135,6 @@ impl RecordReader {
         let conversation = self.conversation(person, proposal).await?;
         let since = conversation.open().into_iter().filter(|question| question.time() > written);
         Ok(since.map(|question| question.id().originator()).filter(|asker| parties.contains(asker)).collect())
-    }
-
-    async fn visible_if_any(&self, person: &SpiffeId, id: RecordId) -> Result<Option<RecordView>, AppError> {
-        match self.visible(person, id).await {
-            Err(AppError::NotFound(_)) => Ok(None),
-            found => found.map(Some),
-        }
     }
 }
 

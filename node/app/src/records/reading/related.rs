@@ -1,10 +1,12 @@
 //! The evidence and the incidents that belong to a record or an entry.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::list::{Case, CaseId};
-use comity_core::records::document::LinkTarget;
-use comity_core::{RecordId, RecordKind, SpiffeId};
+use comity_core::records::document::{LinkTarget, ReadBody};
+use comity_core::records::proposal::IncidentMention;
+use comity_core::subjects::attack;
+use comity_core::{Marking, RecordId, RecordKind, SpiffeId};
 
 use crate::error::AppError;
 use crate::policies::annulled::Amends;
@@ -21,12 +23,36 @@ pub(crate) struct Related {
     pub(crate) targets: BTreeSet<LinkTarget>,
     pub(crate) void: VoidLinks,
     incidents: BTreeSet<RecordId>,
+    /// Set if an incident's proposals are asked for.
+    of_incident: Option<IncidentCases>,
+}
+
+/// What makes a case belong to an incident.
+#[derive(Debug)]
+pub(crate) struct IncidentCases {
+    pub(crate) incident: RecordView,
+    /// `None` if only the incident's existence was released.
+    attack: Option<IncidentMention>,
+    /// What its evidence also links to, each with the marking of that evidence.
+    pub(crate) linked: BTreeMap<LinkTarget, Marking>,
+}
+
+impl IncidentCases {
+    pub(crate) fn is_among(&self, cited: &[IncidentMention]) -> bool {
+        self.attack.as_ref().is_some_and(|own| cited.iter().any(|mention| attack::is_same(own, mention)))
+    }
+
+    fn has(&self, record: &RecordView) -> bool {
+        self.linked.contains_key(&LinkTarget::Record(record.id()))
+            || record.outline().is_some_and(|text| self.is_among(&text.incidents))
+    }
 }
 
 impl Related {
     pub(crate) fn has(&self, record: &RecordView) -> bool {
         record.about().is_some_and(|answered| LinkTarget::Record(answered) == self.about)
             || self.incidents.contains(&record.id())
+            || self.of_incident.as_ref().is_some_and(|cases| cases.has(record))
             || self.has_any(&self.void.without(record))
     }
 
@@ -57,7 +83,14 @@ impl RecordReader {
         let hidden = self.visibility.hidden_among(person, &targets).await?;
         let void = self.notes.void_links(&targets).await?;
         let targets = targets.into_iter().filter(|target| !hidden.contains(target)).collect();
-        let mut related = Related { about: about.clone(), targets, void, incidents: BTreeSet::new() };
+        let mut related =
+            Related { about: about.clone(), targets, void, incidents: BTreeSet::new(), of_incident: None };
+        if let (Some(RecordKind::Proposal), LinkTarget::Record(id)) = (kind, about)
+            && id.kind() == RecordKind::Incident
+            && hidden.is_empty()
+        {
+            related.of_incident = self.incident_cases(person, *id).await?;
+        }
         if kind == Some(RecordKind::Incident) {
             for place in [Position::OWN, Position::RECEIVED] {
                 let evidence = self.all_of(person, RecordKind::Evidence, &|it| related.has(it), place).await?;
@@ -67,6 +100,29 @@ impl RecordReader {
             }
         }
         Ok(related)
+    }
+
+    /// `None` if the person may not see the incident.
+    pub(crate) async fn incident_cases(
+        &self,
+        person: &SpiffeId,
+        id: RecordId,
+    ) -> Result<Option<IncidentCases>, AppError> {
+        let Some(incident) = self.visible_if_any(person, id).await? else { return Ok(None) };
+        let attack = match incident.body().filter(|_| !incident.is_taken_back()) {
+            Some(ReadBody::Incident(it)) => Some(IncidentMention::new(it.date, it.place, it.country, None)),
+            _ => None,
+        };
+        let is_on_it = |record: &RecordView| !record.is_taken_back() && record.incidents().any(|it| it == id);
+        let mut evidence = self.all_of(person, RecordKind::Evidence, &is_on_it, Position::OWN).await?;
+        evidence.extend(self.all_of(person, RecordKind::Evidence, &is_on_it, Position::RECEIVED).await?);
+        let mut linked = BTreeMap::<LinkTarget, Marking>::new();
+        for (record, links) in self.with_known_links(person, evidence, &|_| true).await? {
+            for link in links {
+                linked.entry(link).or_insert_with(|| record.marking().clone());
+            }
+        }
+        Ok(Some(IncidentCases { incident, attack, linked }))
     }
 
     /// The own or received evidence in force that has a wanted link, each with those of its wanted links that count
@@ -79,6 +135,15 @@ impl RecordReader {
     ) -> Result<Vec<(RecordView, Vec<LinkTarget>)>, AppError> {
         let has_link = |record: &RecordView| !record.is_taken_back() && record.links().iter().any(is_wanted);
         let evidence = self.all_of(person, RecordKind::Evidence, &has_link, place).await?;
+        self.with_known_links(person, evidence, is_wanted).await
+    }
+
+    async fn with_known_links(
+        &self,
+        person: &SpiffeId,
+        evidence: Vec<RecordView>,
+        is_wanted: &(dyn Fn(&LinkTarget) -> bool + Sync),
+    ) -> Result<Vec<(RecordView, Vec<LinkTarget>)>, AppError> {
         let targets: BTreeSet<LinkTarget> = evidence.iter().flat_map(RecordView::links).filter(is_wanted).collect();
         let targets: Vec<LinkTarget> = targets.into_iter().collect();
         let hidden = self.visibility.hidden_among(person, &targets).await?;

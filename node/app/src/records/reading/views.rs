@@ -28,6 +28,13 @@ impl RecordReader {
         }
     }
 
+    pub(super) async fn visible_if_any(&self, person: &SpiffeId, id: RecordId) -> Result<Option<RecordView>, AppError> {
+        match self.visible(person, id).await {
+            Err(AppError::NotFound(_)) => Ok(None),
+            found => found.map(Some),
+        }
+    }
+
     pub(crate) async fn rows_from(
         &self,
         person: &SpiffeId,

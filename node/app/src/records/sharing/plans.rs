@@ -38,6 +38,7 @@ impl RecordSharing {
             at: comity_system::now(),
         };
         for row in self.rows_that_may_leave(&share.records).await? {
+            self.editor.check_links_to_proposals(Some(row.id), &row.document, parties).await?;
             self.ensure_refusal_is_true(row)?;
         }
         self.ensure_no_later_decision(context, &share).await?;
@@ -56,6 +57,7 @@ impl RecordSharing {
             return Err(ActionObstacle::of_other_version(row.id));
         }
         row.expect_revisable_to(row.version, &revision.document, self.editor.unsuccessful_ballot(&row))?;
+        self.editor.check_links_to_proposals(Some(row.id), &revision.document, &holders).await?;
         self.policies.ensure_change_arrives(&row, &revision.document, &holders).await?;
         let kept = parties.iter().copied().collect();
         Ok(RecordPlan::Revision { before: Box::new(row), revision: Box::new(revision), kept })

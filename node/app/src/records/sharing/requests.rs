@@ -12,7 +12,7 @@ use comity_core::sharing::obstacle::Obstacle;
 use comity_core::sharing::release::Share;
 use comity_core::sharing::release_preview::ReleasePreview;
 use comity_core::{FieldProblem, Marking, MemberId, RecordId, SpiffeId, Timestamp, VersionId, Violations};
-use comity_store::records::StoredRecord;
+use comity_store::records::{NewRecord, StoredRecord};
 
 use crate::action::ApprovalRequest;
 use crate::boxed::boxed;
@@ -23,7 +23,7 @@ use crate::records::ensure_not_taken_back;
 use crate::records::sharing::RecordSharing;
 
 /// The most records that one decision shares.
-const SHARE_MAX_RECORDS: usize = 1_000;
+pub(super) const SHARE_MAX_RECORDS: usize = 1_000;
 
 /// What a share would do.
 #[derive(Debug, Clone)]
@@ -71,8 +71,21 @@ impl RecordSharing {
         document: Document,
     ) -> Result<ApprovalRequest, AppError> {
         let about = document.about().ok_or(AppError::NotFound("record"))?;
-        let row = self.store.records().create(self.editor.new_record(author, document)?).await?;
-        self.request_share(author, vec![(row.id, Some(row.version))], vec![about.originator()], None).await
+        let created = self.create_all(author, vec![document]).await?;
+        self.request_share(author, created, vec![about.originator()], None).await
+    }
+
+    /// Stores new records, all or none, and returns them as a request names them.
+    pub(super) async fn create_all(
+        &self,
+        author: &SpiffeId,
+        documents: Vec<Document>,
+    ) -> Result<Vec<(RecordId, Option<VersionId>)>, AppError> {
+        let new = documents.into_iter().map(|document| self.editor.new_record(author, document));
+        let new: Vec<NewRecord> = new.collect::<Result<_, _>>()?;
+        let created = new.iter().map(|record| (record.id, Some(record.version))).collect();
+        self.store.records().save_all(new, Vec::new()).await?;
+        Ok(created)
     }
 
     /// What each partner would see if these records were shared, and what that would replace. Changes nothing.
@@ -111,7 +124,7 @@ impl RecordSharing {
     }
 
     /// Returns the current records if all of them can be shared with these parties.
-    async fn ensure_shareable(
+    pub(super) async fn ensure_shareable(
         &self,
         author: &SpiffeId,
         records: Vec<(RecordId, Option<VersionId>)>,

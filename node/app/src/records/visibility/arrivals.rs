@@ -91,7 +91,7 @@ impl RecordVisibility {
 
     /// The last event of each of these records that the person may know.
     ///
-    /// INVARIANT: a version that they are not cleared for ends the one before it as a retraction does, and says no more.
+    /// INVARIANT: a version that they are not cleared for ends the one before it like a retraction, and says no more.
     async fn changes_of(
         &self,
         person: &SpiffeId,
@@ -202,6 +202,7 @@ fn meaning(copy: ReceivedCopy) -> Option<(NewsKind, RecordId)> {
             Some((NewsKind::Answered, proposal))
         }
         Title::Opinion { proposal, .. } => Some((NewsKind::Commented, proposal)),
+        Title::CoveringNote { proposal } => Some((NewsKind::CoveringNote, proposal)),
         Title::DelistingRefusal { request } => Some((NewsKind::DelistingRefused, request)),
         Title::ReleaseGranted { record, .. } => Some((NewsKind::ReleaseGranted, record)),
         Title::ReleaseRefused { record, .. } => Some((NewsKind::ReleaseRefused, record)),

@@ -26,7 +26,7 @@ fn first_arrival(kind: RecordKind, ours: RecordId, entry: &EntryId) -> Option<Fi
     let today = comity_system::now().to_jiff().to_zoned_datetime(jiff::tz::TimeZone::UTC).date();
     let (document, task, news) = match kind {
         RecordKind::Proposal => {
-            (serde_json::from_str(&proposal("Theirs")).unwrap(), None, Some(NewsKind::ProposalShared))
+            (serde_json::from_str(&proposal("Theirs")).unwrap(), Some("give_opinion"), Some(NewsKind::ProposalShared))
         }
         RecordKind::Incident => {
             (json!({"title": "An attack", "date": "2017", "place": "Tellban"}), None, Some(NewsKind::IncidentShared))
@@ -93,6 +93,7 @@ async fn every_kind_of_record_and_every_change_of_it_is_a_task_or_news() {
         let node = node().await;
         let ours = shared(&node, "restricted").await;
         let entry = table(&node, ours, None).await;
+        node.tasks.tick(&operator(), Tick::NoMeasure, [entry.to_string()].into(), false).await.unwrap();
         let Some(FirstArrival { document, task, news }) = first_arrival(kind, ours, &entry) else { continue };
         let id = fresh::record(member("DE"), kind).unwrap();
         let document = marked(document, Tier::Restricted);

@@ -214,10 +214,17 @@ impl Record {
         Approval::try_from(node.records().table_proposal(request).await?.into_inner())
     }
 
-    /// Requests approval to give an opinion on a partner's proposal. The text can be empty.
-    pub async fn give_opinion(node: &Node, about: RecordId, stance: Stance, text: &str) -> Result<Approval, CallError> {
+    /// Requests one approval to give the same opinion on proposals of one partner. The text can be empty.
+    pub async fn give_opinion(
+        node: &Node,
+        about: &[RecordId],
+        stance: Stance,
+        text: &str,
+    ) -> Result<Approval, CallError> {
+        let mut ids = about.iter().map(RecordId::to_string);
         let request = v1::GiveOpinionRequest {
-            about: about.to_string(),
+            about: ids.next().unwrap_or_default(),
+            also_about: ids.collect(),
             stance: stance.to_string(),
             text: text.to_owned(),
             request_id: node.request_id(),

@@ -10,6 +10,7 @@ use comity_core::{MemberId, RecordId, VersionId};
 use comity_proto::v1;
 
 use super::{Record, RecordState};
+use crate::answer::entry::Entry;
 use crate::connection::Node;
 use crate::pages::collect;
 use crate::refusal::CallError;
@@ -137,6 +138,12 @@ impl Draft {
 }
 
 impl DraftWrite {
+    /// An amendment of an entry's present text. The same new text gives the same draft.
+    pub fn amending(entry: &Entry, proposal: Proposal) -> Self {
+        let key = Hex32(comity_core::sha256(&canonical::to_vec(&(&entry.id, proposal.public_part())))).to_string();
+        Self::Amend { text_sha256: entry.text_sha256(), entry: entry.id.clone(), key, proposal }
+    }
+
     /// Checks up to 1,000 drafts, and stores nothing.
     pub async fn check_all(node: &Node, drafts: &[&Self]) -> Result<Vec<DraftWritten>, CallError> {
         let mut results = Vec::new();

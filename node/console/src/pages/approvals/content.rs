@@ -127,7 +127,7 @@ impl ApprovalContent {
             proposal: source.record.map(|id| Cell::link(words.see_both, format!("/proposals/{id}"))),
             documents: details
                 .iter()
-                .flat_map(|it| &it.records)
+                .flat_map(|it| documents::without_repeated_notes(&it.records))
                 .filter_map(|record| documents::section(language, context.node().member(), sent, record))
                 .collect(),
             reaches: not_of_policy

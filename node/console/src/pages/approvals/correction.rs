@@ -51,7 +51,8 @@ mod tests {
             json!({
                 "title": title, "marking": {"tier": "restricted"}, "statement_of_case": "The case.",
                 "subject": {
-                    "kind": "person", "names": [{"full": "DOE, Ada", "kind": "primary"}], "nationalities": nationalities,
+                    "kind": "person", "names": [{"full": "DOE, Ada", "kind": "primary"}],
+                    "nationalities": nationalities,
                 },
             })
         };

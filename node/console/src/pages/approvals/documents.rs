@@ -15,6 +15,9 @@ texts! { struct Words {
     request: "A petitioner has requested that this entry be delisted. The designating state must respond. Forwarding the request does not imply that your state supports it.", "Un requérant demande la radiation de cette inscription. L’État à l’origine de la désignation doit y répondre. La transmission de la demande ne vaut pas soutien de votre État.";
     refusal: "Your state refuses the delisting request: the entry stays on the list.", "Votre État rejette la demande de radiation : l’inscription est maintenue.";
     answer: "Your state’s answer to partners about its own proposal.", "La réponse de votre État à des partenaires au sujet de sa propre proposition.";
+    covering_note_title: "Covering note", "Note d’accompagnement";
+    covering_note: "A copy of it goes with each proposal, to the partners that may read that proposal.",
+        "Un exemplaire accompagne chaque proposition, pour les partenaires qui peuvent lire celle-ci.";
     support: "Your state supports the proposal. This is not a vote.",
         "Votre État soutient la proposition. Il ne s’agit pas d’un vote.";
     co_sponsor: "Your state offers to co-sponsor the proposal. This is not a vote.",
@@ -35,6 +38,18 @@ texts! { struct Words {
     see_request: "See the request", "Voir la demande";
     marking: "Marking", "Marquage";
 } }
+
+/// The records without the further copies of a covering note.
+pub(super) fn without_repeated_notes(records: &[RecordDetails]) -> impl Iterator<Item = &RecordDetails> {
+    let mut shown = Vec::new();
+    records.iter().filter(move |record| {
+        let Some(note) = record.covering_note() else { return true };
+        let note = (note, record.document.get("marking").cloned());
+        let is_new = !shown.contains(&note);
+        shown.extend(is_new.then_some(note));
+        is_new
+    })
+}
 
 /// The title and the facts of a record. `None` for a proposal that is a partner's, or that is shown as a case.
 pub(super) fn section(
@@ -78,6 +93,14 @@ pub(super) fn section(
         Some(Document::Inquiry(inquiry)) => inquiry_facts(language, own, &inquiry, false),
         None if let Ok(ReadBody::Inquiry(inquiry)) = serde_json::from_value(record.document.clone()) => {
             inquiry_facts(language, record.id.originator(), &inquiry, false)
+        }
+        Some(Document::Opinion(opinion)) if let Some(note) = record.covering_note() => {
+            let facts = vec![
+                Fact::new(words.what, words.covering_note),
+                Fact::new(words.text, language.covering_note(&note)),
+                Fact::new(words.marking, Cell::marking(opinion.marking.to_string())),
+            ];
+            return Some((words.covering_note_title.to_owned(), facts));
         }
         Some(Document::Opinion(opinion)) => {
             let what = match opinion.stance {

@@ -1,9 +1,9 @@
-//! The questions that a reply to partners answers.
+//! What a message to partners answers: their questions, or their proposals.
 
-use comity_client::answer::{Approval, Record};
-use comity_core::RecordKind;
+use comity_client::answer::{Approval, Record, Titles};
 use comity_core::approvals::action::{Action, RecordAction};
-use comity_core::records::document::LinkTarget;
+use comity_core::records::document::{Document, LinkTarget};
+use comity_core::{RecordId, RecordKind};
 
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
@@ -16,6 +16,7 @@ texts! { struct Words {
     title: "What partners had written", "Ce que les partenaires avaient écrit";
     earlier: "Earlier messages", "Messages antérieurs";
     more: "{} more, on the proposal’s page", "{} de plus, sur la page de la proposition";
+    proposals: "The proposals that get this opinion", "Propositions visées par cet avis";
     not_shown: "Not shown", "Non affichés";
     left_out: "Any message that was edited or recalled since, or that you may not see.",
         "Les messages éventuellement modifiés ou rappelés depuis, ou auxquels vous n’avez pas accès.";
@@ -55,4 +56,24 @@ pub(super) async fn answered_messages(
     let marking = HighestMarking::of(found.iter().map(|it| it.banner.as_str()));
     facts.push(Fact::new(words.not_shown, words.left_out));
     Ok(Some((words.title.to_owned(), facts, marking)))
+}
+
+/// The same for one opinion on several proposals of a partner: their titles.
+pub(super) async fn answered_proposals(
+    context: &RequestContext,
+    approval: &Approval,
+) -> Result<Option<(String, Vec<Fact>, HighestMarking)>, Problem> {
+    let documents = approval.details.iter().flat_map(|details| &details.records).filter_map(|it| it.own_document());
+    let about = documents.filter_map(|it| if let Document::Opinion(opinion) = it { Some(opinion.about) } else { None });
+    let ids: Vec<RecordId> = about.filter(|id| id.originator() != context.person.member).collect();
+    if ids.len() < 2 {
+        return Ok(None);
+    }
+    let titles = Titles::get(context.node(), ids.clone()).await?;
+    let fact = |id: &RecordId| {
+        let title = titles.of(*id).map_or_else(|| id.to_string(), |found| context.language.title(&found.title));
+        Fact::new(id.to_string(), Cell::link(title, format!("/proposals/{id}")))
+    };
+    let heading = Words::of(context.language).proposals.to_owned();
+    Ok(Some((heading, ids.iter().map(fact).collect(), HighestMarking::of(titles.banners()))))
 }

@@ -125,7 +125,9 @@ pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Proble
         content: ApprovalContent::new(context, &source, 2)?,
         decision: Decision::new(context, &approval, &title, offer),
     };
-    if let Some((title, facts, of_questions)) = Box::pin(questions::answered_messages(context, &approval)).await? {
+    let messages = Box::pin(questions::answered_messages(context, &approval)).await?;
+    let proposals = Box::pin(questions::answered_proposals(context, &approval)).await?;
+    for (title, facts, of_questions) in messages.into_iter().chain(proposals) {
         page.content.documents.insert(0, (title, facts));
         marking = marking.and(&of_questions);
     }

@@ -33,7 +33,7 @@ texts! { struct Words {
     send: "Request approval", "Demander l’approbation";
 } }
 
-pub(super) const PATH: &str = "/sets/measures";
+pub(in crate::pages) const PATH: &str = "/sets/measures";
 /// How many entries are read.
 const ENTRIES_MAX: usize = 20_000;
 

@@ -78,6 +78,12 @@ impl<'a> Selection<'a> {
         }
     }
 
+    /// Items that need no first step.
+    pub(in crate::pages) fn all_of(ids: &'a [String]) -> Self {
+        let all: BTreeSet<&str> = ids.iter().map(String::as_str).collect();
+        Self { offered: all.clone(), ticked: all, is_confirmed: false, is_filter: false, began_as_filter: false }
+    }
+
     pub(in crate::pages) fn ensure_fits(&self, language: Language) -> Result<(), Problem> {
         let words = Words::of(language);
         match self.ticked.len() {

@@ -146,8 +146,15 @@ pub(super) async fn check(context: &RequestContext, selection: &Selection<'_>) -
 
 pub(super) async fn request(context: &RequestContext, selection: &Selection<'_>) -> Result<Done, Problem> {
     let proposals = selection.ticked.iter().map(|value| version(value).map(|(id, version)| (id, Some(version))));
-    let proposals: Vec<_> = proposals.collect::<Option<_>>().ok_or(Problem::Missing)?;
-    let requested = RequestedBatch::table(context.node(), &proposals, selection.began_as_filter).await?;
+    request_of(context, proposals.collect::<Option<_>>().ok_or(Problem::Missing)?, selection.began_as_filter).await
+}
+
+pub(super) async fn request_of(
+    context: &RequestContext,
+    proposals: Vec<(RecordId, Option<VersionId>)>,
+    is_filter: bool,
+) -> Result<Done, Problem> {
+    let requested = RequestedBatch::table(context.node(), &proposals, is_filter).await?;
     let asked: BTreeSet<RecordId> = proposals.iter().map(|(id, _)| *id).collect();
     let is_asked = |command: &Command| matches!(command, Command::Table(table) if table.motion.proposal().is_some_and(|id| asked.contains(&id)));
     Box::pin(report::requested(context, requested, |it| is_asked(&it.command))).await

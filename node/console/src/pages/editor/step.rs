@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 
 use comity_client::answer::{ListedAttack, Record};
-use comity_core::MemberId;
 use comity_core::list::EntryId;
 use comity_core::list::entry_graph::End;
 use comity_core::records::document::Document;
 use comity_core::subjects::subject::Subject;
+use comity_core::{MemberId, RecordId};
 
 use super::input::{Group, Input};
 use super::merge::SEEN;
@@ -84,6 +84,10 @@ pub(crate) struct EditorContext<'a> {
     pub(crate) linked: BTreeMap<EntryId, End>,
     /// The entries that the name of a new link may mean, each with what tells it from a namesake.
     pub(crate) found: Vec<(End, Vec<String>)>,
+    /// The titles of the proposals that the draft links to.
+    pub(crate) linked_proposals: BTreeMap<RecordId, String>,
+    /// The ministry's other proposals that the name of a new link may mean.
+    pub(crate) found_proposals: Vec<Record>,
 }
 
 impl EditorContext<'_> {

@@ -200,6 +200,8 @@ impl<'a, T: Draft> StepPage<'a, T> {
             attacks: Vec::new(),
             linked: [].into(),
             found: Vec::new(),
+            linked_proposals: [].into(),
+            found_proposals: Vec::new(),
         };
         Ok(Some(Self { editor, step, record, stored }))
     }

@@ -16,7 +16,7 @@ use crate::pages::editor::{marking, occurrence, sources};
 use crate::pages::partners::held;
 use crate::pages::proposals::record::{shares, terms};
 use crate::pages::proposals::share;
-use crate::pages::{record_actions, related};
+use crate::pages::{record_actions, related, standing};
 use crate::records::case::source_cell;
 use crate::server::request_context::RequestContext;
 
@@ -25,6 +25,7 @@ texts! { struct Words {
     no_title: "Incident whose details were not released", "Incident dont le contenu n’a pas été communiqué";
     existence: "{} released only the existence and the marking of this record.", "Seuls l’existence et le marquage de ce document vous ont été communiqués. Émetteur : {}.";
     edit: "Edit the incident", "Modifier l’incident";
+    propose: "Write a proposal on this attack", "Rédiger une proposition sur cette attaque";
     attributed: "attributed by {}", "attribution : {}";
     about: "About this record", "À propos de ce document";
     number: "Reference", "Référence";
@@ -85,8 +86,10 @@ pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Proble
     let editable = own.as_ref().filter(|_| context.person.role == Role::Operator && !record.is_withdrawn_or_recalled());
     let target = LinkTarget::Record(record.id);
     let evidence = Box::pin(related::about(context, Some(target.clone()), RecordKind::Evidence)).await?;
+    let proposals = Box::pin(related::about(context, editable.map(|_| target.clone()), RecordKind::Proposal)).await?;
+    let related = [proposals.as_slice(), evidence.as_slice()].concat();
     let offer = match editable {
-        Some(own) => share::offer(context, &record, own.marking(), &evidence).await?,
+        Some(own) => share::offer(context, &record, own.marking(), &related).await?,
         None => None,
     };
     let mut details = match record.body() {
@@ -115,6 +118,11 @@ pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Proble
     let is_withheld = details.is_empty() && record.state == RecordState::Received;
     let takes_evidence = context.person.role == Role::Operator && !is_withheld && !record.is_withdrawn_or_recalled();
     let add_evidence = takes_evidence.then(|| related::add_evidence(language, &target));
+    let is_member = context.node().row().voting;
+    // Only its originator may publish what an incident says.
+    let draft = editable.map(|_| Cell::button(words.propose, format!("/proposals/new?incident={}", record.id)));
+    let standing = is_member.then(|| standing::link(language, record.id));
+    let links = standing.into_iter().chain(draft).chain(add_evidence).chain(record_actions::links(context, &record));
     let page = IncidentPage {
         words,
         note: if is_withheld {
@@ -122,7 +130,7 @@ pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Proble
         } else {
             String::new()
         },
-        actions: Actions::of(context.language, add_evidence.into_iter().chain(record_actions::links(context, &record))),
+        actions: Actions::of(language, links),
         details,
         about: about.collect(),
         edit: editable.map(|_| format!("/incidents/{}/edit", record.id)),
@@ -130,7 +138,7 @@ pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Proble
         change_marking: marking::link(language, &record, &context.path),
         evidence: related::table(context, related::Words::of(language).evidence, &evidence),
     };
-    let marking = HighestMarking::of(evidence.iter().chain([&record]).map(|it| it.banner.as_str()));
+    let marking = HighestMarking::of(related.iter().chain([&record]).map(|it| it.banner.as_str()));
     let content = PageContent::new(title(language, &record), marking, &page)?;
     let content = content.warning_of(language, &record.cautions_of_lost_version());
     content.caption(words.caption).status(status(language, &record)).with_undecided(context, &record.id).await

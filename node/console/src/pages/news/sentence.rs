@@ -21,6 +21,8 @@ texts! { struct Words {
     much_evidence: "Evidence shared by {}: {} items", "Preuves partagées par {} : {} au total";
     comment: "Question or opinion sent by {}: {}", "Question ou avis transmis par {} : {}";
     comments: "Questions and opinions sent by {}: {} in all", "Questions et avis transmis par {} : {} au total";
+    note: "Covering note sent by {}: {}", "Note d’accompagnement transmise par {} : {}";
+    notes: "Covering notes sent by {}: {} in all", "Notes d’accompagnement transmises par {} : {} au total";
     answer: "Reply sent by {}: {}", "Réponse transmise par {} : {}";
     answers: "Replies sent by {}: {} in all", "Réponses transmises par {} : {} au total";
     reply: "Reply sent by {}: {}", "Réponse envoyée par {} : {}";
@@ -118,6 +120,7 @@ const fn templates(words: &Words, kind: NewsKind) -> (&'static str, &'static str
         NewsKind::ProposalShared => (words.proposal, words.proposals),
         NewsKind::IncidentShared => (words.incident, words.incidents),
         NewsKind::EvidenceShared => (words.evidence, words.much_evidence),
+        NewsKind::CoveringNote => (words.note, words.notes),
         NewsKind::Commented => (words.comment, words.comments),
         NewsKind::Answered => (words.answer, words.answers),
         NewsKind::DelistingRefused => (words.refusal, words.refusals),

@@ -27,6 +27,7 @@ use crate::server::request_context::RequestContext;
 texts! { pub(super) struct Words {
     title: "Questions and opinions", "Questions et avis";
     only_existence: "(The text has not been released to you.)", "(Le texte ne vous a pas été communiqué.)";
+    note: "covering note", "note d’accompagnement";
     answers: "reply", "réponse";
     supports: "supports the proposal", "soutien à la proposition";
     co_sponsors: "would co-sponsor the proposal", "offre de coparrainage";
@@ -184,6 +185,7 @@ async fn message(
     let stance = match &body {
         Some(ReadBody::DelistingRequest(_)) => words.requests_delisting,
         Some(ReadBody::DelistingRefusal(_)) => words.refuses_delisting,
+        Some(ReadBody::Opinion(opinion)) if opinion.covering_note().is_some() => words.note,
         Some(ReadBody::Opinion(_)) if record.originator == proposer => words.answers,
         Some(ReadBody::Opinion(opinion)) => match opinion.stance {
             Stance::Support => words.supports,
@@ -231,7 +233,7 @@ fn offer(
         return None;
     }
     let form = context.form_to(&format!("/proposals/{}/say", proposal.id));
-    let (choices, label) = if is_own {
+    let items = if is_own {
         let choices = askers.iter().map(|asker| {
             let choice = Choice::new(asker.as_str(), language.member(asker.as_str()));
             match is_named(proposal, asker) {
@@ -240,21 +242,14 @@ fn offer(
                 true => choice,
             }
         });
-        (context.choices("parties", words.to, choices.collect()).many(), words.text)
+        let parties = context.choices("parties", words.to, choices.collect()).many();
+        vec![parties.into(), context.field("text", words.text).rows(5).into()]
     } else {
-        let stances = [
-            (Stance::Question, words.question),
-            (Stance::Concern, words.concern),
-            (Stance::Support, words.support),
-            (Stance::CoSponsor, words.co_sponsor),
-        ];
-        let choices = stances.map(|(stance, label)| Choice::new(stance.as_str(), label));
-        (context.choices("stance", words.stance, choices.into()), words.your_text)
+        opinion_fields(context)
     };
-    let items = vec![choices.into(), context.field("text", label).rows(5).into()];
     Some(AnswerForm {
         title: if is_own { words.answer_title } else { words.say_title },
-        ask: CompleteForm::new(form, items, Confirm::new(language, words.sentence, words.send)),
+        ask: CompleteForm::new(form, items, confirm(context)),
     })
 }
 
@@ -272,22 +267,46 @@ pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Proble
 }
 
 pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
-    let words = Words::of(context.language);
     let proposal = record_of(context).await?;
     if proposal.originator == context.person.member {
         return answer(context, &proposal).await;
     }
-    let stance = context.typed("stance").parse().map_err(|_| Problem::field("stance", words.choose))?;
-    let approval = Record::give_opinion(context.node(), proposal.id, stance, context.typed("text")).await?;
-    let mut reached = Vec::new();
-    if let Some(opinion) = approval.record() {
-        // The approval exists already, so a failed preview is ignored.
-        reached = ShareRequest::one(opinion, None, vec![proposal.originator])
-            .preview(context.node())
-            .await
-            .unwrap_or_default();
-    }
-    let done = signatures::pending_result(context, format!("/proposals/{}", proposal.id), approval, |_| false).await?;
+    request_opinion(context, &[proposal.id], format!("/proposals/{}", proposal.id)).await
+}
+
+/// The fields for an opinion on partners' proposals.
+pub(in crate::pages) fn opinion_fields(context: &RequestContext) -> Vec<Item> {
+    let words = Words::of(context.language);
+    let stances = [
+        (Stance::Question, words.question),
+        (Stance::Concern, words.concern),
+        (Stance::Support, words.support),
+        (Stance::CoSponsor, words.co_sponsor),
+    ];
+    let choices = stances.map(|(stance, label)| Choice::new(stance.as_str(), label));
+    let stance = context.choices("stance", words.stance, choices.into());
+    vec![stance.into(), context.field("text", words.your_text).rows(5).into()]
+}
+
+/// The sentence and the button under the fields of any message.
+pub(in crate::pages) fn confirm(context: &RequestContext) -> Confirm {
+    let words = Words::of(context.language);
+    Confirm::new(context.language, words.sentence, words.send)
+}
+
+/// Requests the opinion that was typed into [`opinion_fields`], then opens another page.
+pub(in crate::pages) async fn request_opinion(
+    context: &RequestContext,
+    about: &[RecordId],
+    to: String,
+) -> Result<Done, Problem> {
+    let choose = || Problem::field("stance", Words::of(context.language).choose);
+    let stance = context.typed("stance").parse().map_err(|_| choose())?;
+    let approval = Record::give_opinion(context.node(), about, stance, context.typed("text")).await?;
+    let mut reached = approval.preview_of_share(context.node()).await;
+    reached.retain(|reached| reached.sees == AccessLevel::Nothing);
+    reached.truncate(1);
+    let done = signatures::pending_result(context, to, approval, |_| false).await?;
     Ok(with_warnings(context, done, &reached))
 }
 

@@ -4,6 +4,7 @@ use comity_client::answer::{Entry, Record};
 use comity_core::Role;
 use comity_core::approvals::approval::CautionCode;
 use comity_core::list::EntryId;
+use comity_core::records::document::{Document, Incident};
 use comity_core::records::marking::{Marking, Tier};
 use comity_core::records::proposal::{Proposal, PublicPart};
 use comity_core::records::secret_overlap::{common_words, in_public};
@@ -21,7 +22,8 @@ use crate::pages::editor::input::Group;
 use crate::pages::editor::reader::FormReader;
 use crate::pages::editor::step::{Draft as _, State};
 use crate::pages::editor::step_page::{StepForm, StepPage, redirect_after_create};
-use crate::pages::editor::{marking, task_list};
+use crate::pages::editor::{marking, occurrence, task_list};
+use crate::records::case::incident_cell;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {
@@ -33,11 +35,20 @@ texts! { struct Words {
     official_intro: "The draft starts with the details from these official lists: {}. You can then check them and write the statement of case.", "Le projet reprend les informations des listes officielles suivantes : {}. Vous pourrez ensuite les vérifier et rédiger l’exposé des motifs.";
     copy: "Copy into a new draft", "Copier dans un nouveau projet";
     copy_intro: "The new draft has the text, assessment, sources and marking of the proposal. Its evidence and sharing are not copied, and the proposal remains unchanged.", "Le nouveau projet reprend le texte, l’évaluation, les sources et le marquage de la proposition. Ses preuves et ses partages ne sont pas copiés, et la proposition reste inchangée.";
+    incident_intro: "The draft cites this attack: {}. Its date, its place, its country and its agent will be published \
+        if the states adopt the proposal. Nothing else of the incident is copied.",
+        "Le projet cite cette attaque : {}. Sa date, son lieu, son pays et l’agent employé seront publiés si les États \
+        adoptent la proposition. Rien d’autre n’est repris de l’incident.";
+    higher: "The incident has a higher marking: {}. Select at least that classification.",
+        "Le marquage de l’incident est plus élevé : {}. Sélectionnez au moins ce niveau de classification.";
     preview: "See who will read what", "Voir qui lira quoi";
     evidence: "Add evidence", "Ajouter un élément de preuve";
     share: "Share with partners", "Partager avec des partenaires";
     table: "Table the proposal", "Déposer la proposition";
 } }
+
+/// The name in the address and in the form of the incident that a new draft cites.
+const INCIDENT: &str = "incident";
 
 /// The beginning of a new proposal.
 struct ProposalStart {
@@ -46,6 +57,16 @@ struct ProposalStart {
     intro: String,
     /// The proposal that is copied.
     original: Option<Record>,
+}
+
+/// The ministry's own incident at whose page the draft was begun.
+async fn incident(context: &RequestContext) -> Result<Option<(Record, Incident)>, Problem> {
+    let Some(id) = Some(context.carried(INCIDENT)).filter(|id| !id.is_empty()) else { return Ok(None) };
+    let record = Record::get(context.node(), id.parse().map_err(|_| Problem::Missing)?).await?;
+    match record.own_document() {
+        Ok(Document::Incident(incident)) if !record.is_withdrawn_or_recalled() => Ok(Some((record, incident))),
+        _ => Err(Problem::Missing),
+    }
 }
 
 /// Reads the beginning from the address or the hidden fields: empty, a copy, the text of an entry, or the data of official lists.
@@ -78,6 +99,15 @@ async fn beginning(context: &RequestContext) -> Result<ProposalStart, Problem> {
         });
     }
     let empty = PublicPart::new(Subject::new(SubjectKind::Person), statement::unwritten(context.language));
+    if let Some((_, incident)) = incident(context).await? {
+        let attack = occurrence::of(&incident);
+        let intro = fill(words.incident_intro, &[&incident_cell(context.language, &attack).text]);
+        // Otherwise colleagues who are not cleared for the incident would read of it in the proposal.
+        let Marking { tier, compartments, .. } = incident.marking;
+        let marking = Marking { tier: tier.max(marking.tier), compartments, ..marking };
+        let proposal = Proposal::of_text(PublicPart { incidents: vec![attack], ..empty }, marking);
+        return Ok(ProposalStart { proposal, title: words.new.to_owned(), intro, original: None });
+    }
     let proposal = Proposal::of_text(empty, marking);
     let Some(entry) = amended_entry(context)? else {
         return Ok(ProposalStart {
@@ -106,9 +136,10 @@ pub(super) async fn show_new(context: &RequestContext) -> Result<PageContent, Pr
     let mut inputs = names::primary_inputs(context.language, &proposal.subject);
     inputs.extend(original.is_none().then(|| marking::tier_input(context.language, proposal.marking.tier)));
     let mut form = StepForm::first(context, intro, vec![Group::plain(inputs)]);
-    form.hidden.extend(["entry", "record", "copy"].map(|name| (name, context.carried(name).to_owned())));
+    form.hidden.extend(["entry", "record", "copy", INCIDENT].map(|name| (name, context.carried(name).to_owned())));
     let marking =
         original.map_or_else(|| marking::chosen_marking(context), |it| HighestMarking::of([it.banner.as_str()]));
+    let marking = marking.and(&HighestMarking::of(incident(context).await?.iter().map(|(it, _)| it.banner.as_str())));
     PageContent::new(title, marking, &form)
 }
 
@@ -121,6 +152,11 @@ pub(super) async fn create(context: &RequestContext) -> Result<Done, Problem> {
         proposal.title = names::default_title(&proposal.subject);
     }
     reader.check()?;
+    if let Some((record, incident)) = incident(context).await?
+        && incident.marking.is_more_secret_than(&proposal.marking)
+    {
+        return Err(Problem::field("marking.tier", fill(Words::of(context.language).higher, &[&record.banner])));
+    }
     let copy_of = original.as_ref().map(|it| it.id);
     let amends = original.and_then(|it| it.amends).or(amended_entry(context)?);
     let record =
@@ -142,7 +178,7 @@ async fn step_page<'a>(
         page.editor.attacks = incidents::listed_attacks(context).await;
     }
     if page.step.name == links::PAGE {
-        Box::pin(links::look_up(&mut page.editor, &proposal.subject.links)).await?;
+        Box::pin(links::look_up(&mut page.editor, record, &proposal.subject.links)).await?;
     }
     Ok(Some(page))
 }

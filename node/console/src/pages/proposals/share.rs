@@ -7,12 +7,12 @@ use comity_client::Coded;
 use comity_client::answer::{PartyGroups, Record, ShareRequest};
 use comity_core::approvals::approval::CautionCode;
 use comity_core::records::secret_overlap::{common_words, in_public};
-use comity_core::{Marking, MemberId};
+use comity_core::{Marking, MemberId, RecordKind};
 use jiff::Timestamp;
 
 use super::record::{form_etag, own_proposal};
-use super::shared_evidence;
 use super::would_see::{would_replace, would_see};
+use super::{covering_note, shared_evidence};
 use crate::approvals::signatures;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
@@ -70,12 +70,13 @@ pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Proble
         .await
 }
 
-/// The form for choosing partners for an own record and its evidence. `None` if its marking names no other state.
+/// The form for choosing partners for an own record, and for the evidence and proposals that can go with it.
+/// `None` if its marking names no other state.
 pub(in crate::pages) async fn offer(
     context: &RequestContext,
     record: &Record,
     marking: &Marking,
-    evidence: &[Record],
+    related: &[Record],
 ) -> Result<Option<CompleteForm>, Problem> {
     let (language, words) = (context.language, Words::of(context.language));
     // The node gives no preview for partners that are not in the marking.
@@ -85,7 +86,9 @@ pub(in crate::pages) async fn offer(
         return Ok(None);
     }
     let groups = group_choices(context, &parties).await;
-    let evidence = Box::pin(shared_evidence::choices(context, evidence, &parties)).await?;
+    let proposals = Box::pin(shared_evidence::choices(context, RecordKind::Proposal, related, &parties)).await?;
+    let evidence = Box::pin(shared_evidence::choices(context, RecordKind::Evidence, related, &parties)).await?;
+    let has_proposals = record.kind == RecordKind::Proposal || proposals.is_some();
     let request = ShareRequest::one(record.id, Some(record.etag), parties);
     let (reached, mut cautions) = request.preview_with_cautions(context.node()).await?;
     let end = earliest_end(&cautions);
@@ -100,7 +103,9 @@ pub(in crate::pages) async fn offer(
     });
     let parties = context.choices("parties", words.parties, parties.chain(groups).collect()).hint(words.hint).many();
     let confirm = Confirm::new(language, words.sentence, words.send);
-    let items = [parties.into()].into_iter().chain(evidence).chain([last_day::field(context, end).into()]).collect();
+    let mut items: Vec<Item> = [parties.into()].into_iter().chain(proposals).chain(evidence).collect();
+    items.extend(has_proposals.then(|| covering_note::fields(context)).into_iter().flatten());
+    items.push(last_day::field(context, end).into());
     let form = CompleteForm::new(context.form(), items, confirm).hidden("etag", record.etag.to_string());
     Ok(Some(form.hidden(last_day::PRESENT_END, end.map(|end| end.to_string()).unwrap_or_default())))
 }
@@ -137,13 +142,13 @@ pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
     ask(context, format!("/proposals/{}", context.id("id"))).await
 }
 
-/// Requests that the record in the address and the ticked evidence be shared, then opens another page.
+/// Requests that the record in the address and the ticked ones be shared, then opens another page.
 pub(in crate::pages) async fn ask(context: &RequestContext, to: String) -> Result<Done, Problem> {
     let parties = chosen_parties(context, Words::of(context.language).choose)?;
     let mut request = ShareRequest::one(context.parsed_id("id")?, Some(form_etag(context)?), parties);
     request.until = last_day::typed_end(context).map_err(|why| Problem::field(last_day::FIELD, why))?;
-    request.records.extend(shared_evidence::ticked_references(context)?);
-    let approval = request.send(context.node()).await?;
+    request.records.extend(shared_evidence::ticked_records(context)?);
+    let approval = request.send_with_note(context.node(), covering_note::typed(context)?).await?;
     // There is no signed command for sharing.
     signatures::pending_result(context, to, approval, |_| false).await
 }

@@ -1,4 +1,4 @@
-//! The evidence that can be shared with a proposal or an incident, under the same approval.
+//! The evidence that can be shared with a proposal or an incident under the same approval, and an incident's proposals.
 
 use std::collections::BTreeMap;
 
@@ -23,10 +23,17 @@ texts! { struct Words {
         chose.",
         "Une seule approbation couvre tout ce que vous cochez. Le marquage de chaque référence doit désigner tous les \
         partenaires choisis.";
+    which_proposals: "Which proposals should they receive with it? (optional)",
+        "Quelles propositions doivent-ils recevoir en même temps ? (facultatif)";
+    proposals_hint: "One approval covers all that you tick. The marking of each proposal must name every partner that \
+        you chose.",
+        "Une seule approbation couvre tout ce que vous cochez. Le marquage de chaque proposition doit désigner tous \
+        les partenaires choisis.";
     not_named: "Its marking does not name {}.", "Son marquage ne désigne pas {}.";
 } }
 
-const FIELD: &str = "evidence";
+const EVIDENCE: &str = "evidence";
+const PROPOSALS: &str = "proposals";
 
 /// The evidence on an own proposal, and on the entry that it created or amends.
 pub(super) async fn of_proposal(context: &RequestContext, record: &Record) -> Result<Vec<Record>, Problem> {
@@ -36,21 +43,24 @@ pub(super) async fn of_proposal(context: &RequestContext, record: &Record) -> Re
     Ok(all)
 }
 
-/// A tick box for each own reference, with what each of these parties would see of it. None is ticked in advance.
+/// A tick box for each own record of a kind, with what each of these parties would see of it. None is ticked.
 pub(super) async fn choices(
     context: &RequestContext,
-    evidence: &[Record],
+    kind: RecordKind,
+    related: &[Record],
     parties: &[MemberId],
 ) -> Result<Option<Item>, Problem> {
     let (language, words) = (context.language, Words::of(context.language));
-    let own = Vec::from_iter(evidence.iter().filter(|record| is_editable(record)));
+    let own = Vec::from_iter(related.iter().filter(|record| record.kind == kind && is_editable(record)));
     let mut views = BTreeMap::<RecordId, BTreeMap<String, Vec<MemberId>>>::new();
     let mut replaced = BTreeMap::<RecordId, Vec<String>>::new();
     for request in ShareRequest::for_previews(own.iter().copied(), parties, None) {
         let (reached, cautions) = request.preview_with_cautions(context.node()).await?;
         for it in reached {
             replaced.entry(it.record).or_default().extend(would_replace(language, &it, &cautions));
-            views.entry(it.record).or_default().entry(would_see(language, &it, false)).or_default().push(it.party);
+            // A list does not say whether a proposal has an assessment, so that is assumed.
+            let view = would_see(language, &it, kind == RecordKind::Proposal);
+            views.entry(it.record).or_default().entry(view).or_default().push(it.party);
         }
     }
     let choice = |record: &Record| {
@@ -67,14 +77,23 @@ pub(super) async fn choices(
         choice.note(note.join(" "))
     };
     let choices = Vec::from_iter(own.into_iter().map(choice));
-    Ok((!choices.is_empty()).then(|| context.choices(FIELD, words.which, choices).hint(words.hint).many().into()))
+    let (field, legend, hint) = match kind {
+        RecordKind::Proposal => (PROPOSALS, words.which_proposals, words.proposals_hint),
+        _ => (EVIDENCE, words.which, words.hint),
+    };
+    Ok((!choices.is_empty()).then(|| context.choices(field, legend, choices).hint(hint).many().into()))
 }
 
-/// The ticked references, each in the version that the form showed.
-pub(super) fn ticked_references(context: &RequestContext) -> Result<Vec<(RecordId, Option<VersionId>)>, Problem> {
+/// The ticked records, each in the version that the form showed.
+pub(super) fn ticked_records(context: &RequestContext) -> Result<Vec<(RecordId, Option<VersionId>)>, Problem> {
     let read = |value: &str| {
         let (id, version) = value.split_once('.')?;
         Some((id.parse().ok()?, Some(version.parse().ok()?)))
     };
-    context.typed.all(FIELD).map(|value| read(value).ok_or(Problem::Missing)).collect()
+    context
+        .typed
+        .all(PROPOSALS)
+        .chain(context.typed.all(EVIDENCE))
+        .map(|value| read(value).ok_or(Problem::Missing))
+        .collect()
 }

@@ -15,6 +15,7 @@ use super::words::Words;
 use crate::language::Language;
 use crate::language::texts::fill;
 use crate::list::motion;
+use crate::pages::batches::{links, measures, opinions};
 use crate::pages::gaps::found::KIND;
 use crate::pages::list_work::{GAPS_PATH, LISTS_PATH, gap_address, pair_address};
 use crate::pages::{inquiries, list, record_page, requests};
@@ -249,6 +250,38 @@ impl TaskDescriber<'_> {
                 let to = format!("/proposals/{proposal}#questions");
                 let sentence = self.say(words.question, &[&self.to_all(askers), name], to);
                 sentence.note(language.time(Some(received.to_jiff()))).button(words.reply)
+            }
+            TaskKind::ConsiderConcern { .. } if is_many => self.many(words.concern_many),
+            TaskKind::ConsiderConcern { proposal, parties } => {
+                let of = language.of_states(parties.iter().map(MemberId::as_str));
+                self.say(words.concern, &[&of, name], format!("/proposals/{proposal}#questions"))
+            }
+            TaskKind::GiveOpinion { proposal, .. } if is_many => {
+                let to = format!("{}?{}={}", opinions::PATH, opinions::FROM, proposal.originator());
+                let of = language.of_state(proposal.originator().as_str());
+                self.say(words.opinion_many, &[count, &of], to).note(self.names())
+            }
+            TaskKind::GiveOpinion { proposal, .. } => {
+                let of = language.of_state(proposal.originator().as_str());
+                self.say(words.opinion, &[name, &of], format!("/proposals/{proposal}"))
+            }
+            TaskKind::AttachMeasure { .. } if is_many => {
+                Sentence { to: measures::PATH.to_owned(), ..self.many(words.attach_many) }
+            }
+            TaskKind::AttachMeasure { entry } => self.say(words.attach, &[name], format!("/list/{entry}/measure")),
+            TaskKind::NumberLinks { .. } if is_many => {
+                Sentence { to: links::PATH.to_owned(), ..self.many(words.links_many) }
+            }
+            TaskKind::NumberLinks { .. } => self.say(words.links, &[name], links::PATH.to_owned()),
+            TaskKind::TakeBackDelisted { .. } if is_many => self.many(words.take_back_many),
+            TaskKind::TakeBackDelisted { record, entry, parties } => {
+                let holders = language.the_states(parties.iter().map(MemberId::as_str));
+                self.say(
+                    words.take_back,
+                    &[&self.numbered(entry)],
+                    record_page::address_of(*record).unwrap_or_default(),
+                )
+                .note(fill(words.held_by, &[&record.to_string(), &holders]))
             }
             TaskKind::NoteChange { .. } if is_many => self.many(words.change_many),
             TaskKind::NoteChange { entry, proposer, motion, .. } => self

@@ -26,6 +26,11 @@ texts! { struct Words {
     no_reply: "No reply is needed", "Aucune réponse n’est nécessaire";
     noted: "It has been noted", "Nous en avons pris note";
     evidence_read: "It has been read", "Elle a été lue";
+    no_opinion: "We give no opinion", "Nous ne donnons pas d’avis";
+    considered: "They have been considered", "Elles ont été examinées";
+    no_measure: "Our state takes no measure", "Notre État ne prend pas de mesure";
+    links_kept: "Leave the links as they are", "Laisser les liens en l’état";
+    left_shared: "Leave it with partners", "Le laisser aux partenaires";
     selection: "Your selection", "Votre sélection";
     all: "All {} on this page", "Les {} tâches de cette page";
     none: "Tick at least one task.", "Cochez au moins une tâche.";
@@ -62,6 +67,11 @@ fn label(language: Language, tick: Tick) -> &'static str {
         Tick::NoReplyNeeded => words.no_reply,
         Tick::ChangeNoted => words.noted,
         Tick::EvidenceRead => words.evidence_read,
+        Tick::NoOpinion => words.no_opinion,
+        Tick::ConcernConsidered => words.considered,
+        Tick::NoMeasure => words.no_measure,
+        Tick::LinksKept => words.links_kept,
+        Tick::LeftShared => words.left_shared,
         Tick::LateRequestKept => words.late_request_kept,
     }
 }

@@ -136,6 +136,24 @@ texts! { pub(super) struct Words {
     release: "Answer the request {} for the onward release of “{}” {}",
         "Répondre à la demande {} visant à transmettre « {} » {}";
     question: "Answer {} on the proposal “{}”", "Répondre {} au sujet de la proposition « {} »";
+    concern: "Consider the concerns {} about the proposal “{}”", "Examiner les réserves {} sur la proposition « {} »";
+    concern_many: "Consider partners’ concerns about {} proposals",
+        "Examiner les réserves de partenaires sur {} propositions";
+    opinion: "Give an opinion on “{}”, a proposal {}", "Donner un avis sur « {} », proposition {}";
+    opinion_many: "Give an opinion on {} proposals {}", "Donner un avis sur {} propositions {}";
+    attach: "Record your state’s measure on the new entry {}",
+        "Enregistrer la mesure de votre État sur la nouvelle inscription {}";
+    attach_many: "Record your state’s measures on {} new entries",
+        "Enregistrer les mesures de votre État sur {} nouvelles inscriptions";
+    links: "Complete the links of {}, so that the public site shows them",
+        "Compléter les liens de {}, pour que le site public les affiche";
+    links_many: "Complete the links of {} entries, so that the public site shows them",
+        "Compléter les liens de {} inscriptions, pour que le site public les affiche";
+    take_back: "Take back a record on the delisted entry {}, or leave it with partners",
+        "Reprendre un document sur l’inscription radiée {}, ou le laisser aux partenaires";
+    take_back_many: "Take back {} records on delisted entries, or leave them with partners",
+        "Reprendre {} documents sur des inscriptions radiées, ou les laisser aux partenaires";
+    held_by: "{}, shared with {}", "{}, partagé avec {}";
     change: "Take note of a decision on your state’s entry: {}",
         "Prendre connaissance d’une décision sur une inscription de votre État : {}";
     change_many: "Take note of {} decisions that delist or change your state’s entries",

@@ -109,6 +109,8 @@ crate::values::code::codes! {
         NewEvidence = "NEW_EVIDENCE",
         #[error("a question of {} on its proposal has no reply", listed(.askers))]
         OpenQuestion = "OPEN_QUESTION" { askers: Vec<MemberId> },
+        #[error("its proposal has met with the concern of {}", listed(.parties))]
+        Concern = "CONCERN" { parties: Vec<MemberId> },
         #[error("{} asked a question after this reply was written, and it would count as answered", listed(.askers))]
         QuestionSince = "QUESTION_SINCE" { askers: Vec<MemberId> },
         #[error("it has open gaps ({}): see comity gaps --entry {entry}", listed(.kinds))]
@@ -348,6 +350,7 @@ impl CautionCode {
             Self::DelistingRequested
                 | Self::NewEvidence
                 | Self::OpenQuestion { .. }
+                | Self::Concern { .. }
                 | Self::QuestionSince { .. }
                 | Self::DelistedBefore { .. }
                 | Self::ErasedBefore { .. }

@@ -8,7 +8,7 @@ use crate::list::consolidated_text::{Amendment, ConsolidatedText, MergerInputs};
 use crate::list::{Choice, Measure, Motion};
 use crate::members::member::MemberId;
 use crate::personal_data::erasure::{ErasureResidue, PlannedErasure};
-use crate::records::document::{Document, Stance};
+use crate::records::document::{CoveringNote, Document, Stance};
 use crate::records::proposal::PublicPart;
 use crate::records::record::{RecordId, RecordKind};
 use crate::sharing::dossier::Addressee;
@@ -173,7 +173,15 @@ impl RecordDetails {
     /// Whether it is a member's answer to partners about its own proposal. That is stored as an opinion with the stance `support`.
     pub fn is_answer(&self) -> bool {
         matches!(self.own_document(), Some(Document::Opinion(opinion))
-            if opinion.stance == Stance::Support && opinion.about.originator() == self.id.originator())
+            if opinion.stance == Stance::Support
+                && opinion.about.originator() == self.id.originator()
+                && opinion.covering_note().is_none())
+    }
+
+    /// The covering note that it is, if it is one.
+    pub fn covering_note(&self) -> Option<CoveringNote> {
+        let Some(Document::Opinion(opinion)) = self.own_document() else { return None };
+        opinion.covering_note().filter(|_| opinion.about.originator() == self.id.originator())
     }
 }
 

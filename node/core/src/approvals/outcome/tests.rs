@@ -28,8 +28,8 @@ fn a_share_names_those_who_do_not_see_everything() {
     assert_eq!(
         english("SHARED"),
         format!(
-            "8 records are shared with DE, as far as the policy for each allows; DE sees nothing of {hidden} and 2 more: \
-             no policy for it allows that; CA sees nothing: no policy for it allows that; GB gets it once its \
+            "8 records are shared with DE, as far as the policy for each allows; DE sees nothing of {hidden} and 2 \
+             more: no policy for it allows that; CA sees nothing: no policy for it allows that; GB gets it once its \
              node is upgraded"
         )
     );

@@ -113,3 +113,25 @@ fn each_relation_is_the_inverse_of_its_inverse_and_has_words_of_its_own() {
     }
     assert_eq!(BTreeSet::from_iter(codes.iter().flat_map(|code| Relation::of(code).words())).len(), 3 * codes.len());
 }
+
+#[test]
+fn a_link_to_a_proposal_makes_no_tie_and_gets_a_number_only_once_that_is_adopted() {
+    let proposal = crate::testing::proposal_id(crate::testing::member("FR"), 1);
+    let [pilot, general] = [1, 2].map(|number| EntryId::new("CW", 2026, number));
+    let link = Link::new("commanded_by".parse().unwrap(), proposal.to_string(), None);
+    let entries = || {
+        [(pilot.clone(), vec![link.clone()]), (general.clone(), Vec::new())].map(|(id, links)| {
+            (id, LinkTargetStatus::Listed, Arc::new(LinkedText { name: "A name".into(), records: Vec::new(), links }))
+        })
+    };
+    let published = EntryGraph::new(entries());
+    assert!(!link.has_name() && published.has_link_to(proposal));
+    assert_eq!((published.ties(&pilot), published.listed_proposals(&pilot)), (&[][..], [].into()));
+
+    let at_member = EntryGraph::with_proposals(entries(), [(proposal, general.clone())].into());
+    assert_eq!(at_member.ties(&pilot), []);
+    assert_eq!(at_member.listed_proposals(&pilot), [(proposal, general.clone())].into());
+    let mut numbered = vec![link.clone()];
+    assert!(at_member.number(&mut numbered) && are_numbered(std::slice::from_ref(&link), &numbered));
+    assert_eq!(numbered[0].number(), Some(general));
+}

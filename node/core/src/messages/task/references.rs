@@ -12,6 +12,8 @@ impl TaskKind {
             | Self::EraseEarlierTexts { entry }
             | Self::MeasureExpires { entry, .. }
             | Self::ReviewEntry { entry }
+            | Self::AttachMeasure { entry }
+            | Self::NumberLinks { entry, .. }
             | Self::DecideMatch { entry, .. } => vec![entry.to_string()],
             Self::CloseGap { entry, .. } => entry.iter().map(ToString::to_string).collect(),
             Self::TellCourt { record, .. }
@@ -23,11 +25,14 @@ impl TaskKind {
             | Self::ReadEvidence { record }
             | Self::AnswerInquiry { inquiry: record, .. }
             | Self::AnswerRelease { request: record, .. }
+            | Self::ConsiderConcern { proposal: record, .. }
+            | Self::GiveOpinion { proposal: record, .. }
             | Self::AnswerQuestion { proposal: record, .. }
             | Self::FinishDraft { proposal: record, .. } => vec![record.to_string()],
             Self::DestroyPrintouts { recall, record } => vec![recall.to_string(), record.to_string()],
             // `listed_as` is left out, because it may be a namesake's entry.
             Self::TellDelisted { request: record, entry, .. }
+            | Self::TakeBackDelisted { record, entry, .. }
             | Self::RecallAnnulled { record, entry, .. }
             | Self::AnswerDelisting { request: record, entry, .. }
             | Self::SendDelisting { request: record, entry, .. }
@@ -98,6 +103,7 @@ mod tests {
             "who": person, "port": "operator", "key": "a", "newer": "b", "at": time, "party": "DE", "records": 1,
             "is_expelled": false, "list": "un-sc", "imported": time, "kind": "missing_detail", "lists": [],
             "group": "@eu", "quarter": "2026-Q1", "certificate": "node", "remedy": "check", "askers": [],
+            "numbers": {}, "note": null,
         });
         let arguments = [&ids, &of_cases, &of_others].into_iter().flat_map(|group| group.as_object().unwrap());
         for code in TaskKind::CODES {

@@ -4,15 +4,21 @@
 //!   they are, because they are signed. No new ones are written.
 //! - The use of an onward release is a fixed beginning of its `purpose`. A node of 0.8.0 would refuse a field for it,
 //!   and leaving the field out would lift the restriction.
+//! - A covering note is an opinion whose first line says so, and has the day for replies.
 //!
 //! INVARIANT: these texts never change, because they are in signed documents.
 
 use crate::records::delisting::{DelistingRefusal, DelistingRequest, day};
+use crate::records::document::covering_note::CoveringNote;
 use crate::records::document::opinion::Opinion;
 use crate::records::document::purpose::{IntendedUse, Purpose};
+use crate::records::document::stance::Stance;
+use crate::records::marking::Marking;
+use crate::records::record::RecordId;
 
 const REQUEST: [&str; 4] = ["Request for delisting ", ", received on ", ", to be answered by ", "."];
 const REFUSAL: [&str; 2] = ["The request for delisting ", " is refused."];
+const NOTE: [&str; 3] = ["Covering note.", " Replies are requested by ", "."];
 
 /// `None` if the opinion is not a request.
 pub(super) fn request_in(opinion: &Opinion) -> Option<DelistingRequest> {
@@ -49,6 +55,32 @@ fn split_first_line(text: &str) -> (&str, &str) {
     (line, rest.trim())
 }
 
+impl Opinion {
+    /// The covering note that it carries, if it is one.
+    pub fn covering_note(&self) -> Option<CoveringNote> {
+        let [begin, by, end] = NOTE;
+        let (line, text) = split_first_line(self.text.as_deref().filter(|_| self.stance == Stance::Support)?);
+        let reply_by = match line.strip_prefix(begin)? {
+            "" => None,
+            rest => Some(day(rest.strip_prefix(by)?.strip_suffix(end)?).ok()?),
+        };
+        Some(CoveringNote { reply_by, text: text.to_owned() })
+    }
+}
+
+impl CoveringNote {
+    /// The opinion that carries it beside one proposal.
+    pub fn beside(&self, proposal: RecordId, marking: Marking) -> Opinion {
+        Opinion { marking, about: proposal, stance: Stance::Support, text: Some(self.to_text()) }
+    }
+
+    fn to_text(&self) -> String {
+        let [begin, by, end] = NOTE;
+        let deadline = self.reply_by.map(|day| format!("{by}{day}{end}")).unwrap_or_default();
+        format!("{begin}{deadline}\n\n{}", self.text).trim_end().to_owned()
+    }
+}
+
 impl Purpose {
     /// Reads the `purpose` of a request, a grant or terms.
     pub fn from_text(text: &str) -> Self {
@@ -74,9 +106,8 @@ const fn beginning(intended_use: IntendedUse) -> &'static str {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::records::document::stance::Stance;
     use crate::records::document::{Document, DocumentVersion, Title};
-    use crate::records::marking::{Marking, Tier};
+    use crate::records::marking::Tier;
 
     fn opinion(stance: Stance, text: &str) -> Document {
         let (marking, about) = (Marking::originator_only(Tier::Official), "FR-P-8K3M9QXT2V4N6R7W".parse().unwrap());
@@ -115,6 +146,29 @@ mod tests {
         ] {
             let opinion = opinion(Stance::Question, text);
             assert_eq!(opinion.clone().upgraded(), opinion, "{text}");
+        }
+    }
+
+    #[test]
+    fn a_covering_note_is_an_opinion_with_a_fixed_first_line() {
+        let note_in = |stance, text| match opinion(stance, text) {
+            Document::Opinion(opinion) => opinion.covering_note(),
+            _ => None,
+        };
+        for (reply_by, text, written) in [
+            (day("2027-01-20").ok(), "Six.", "Covering note. Replies are requested by 2027-01-20.\n\nSix."),
+            (day("2027-01-20").ok(), "", "Covering note. Replies are requested by 2027-01-20."),
+            (None, "Six.", "Covering note.\n\nSix."),
+        ] {
+            let note = CoveringNote::new(reply_by, text).unwrap();
+            assert_eq!(note.to_text(), written);
+            assert_eq!(note_in(Stance::Support, written), Some(note));
+            assert_eq!(note_in(Stance::Concern, written), None);
+        }
+        for other in
+            ["Covering note", "Covering note. It lacks a page.", "Covering note. Replies are requested by May."]
+        {
+            assert_eq!(note_in(Stance::Support, other), None, "{other}");
         }
     }
 

@@ -13,6 +13,8 @@ crate::values::code::codes! {
         Text = "TEXT" { text: String },
         #[error("{stance} on {proposal}")]
         Opinion = "OPINION" { stance: Stance, proposal: RecordId },
+        #[error("covering note on {proposal}")]
+        CoveringNote = "COVERING_NOTE" { proposal: RecordId },
         #[error("request to delist {entry}")]
         DelistingRequest = "DELISTING_REQUEST" { entry: EntryId },
         #[error("refusal of delisting request {request}")]

@@ -43,7 +43,7 @@ mod tests {
     fn a_birth_an_attack_and_an_event_cannot_be_in_the_future() {
         let violations = |date: &str| {
             let part = json!({
-                "subject": {"kind": "person", "names": [{"full": "DOE, Ada", "kind": "primary"}], "birth_dates": [date]},
+                "subject": {"kind": "person", "names": [{"full": "DOE", "kind": "primary"}], "birth_dates": [date]},
                 "statement_of_case": "The case.", "incidents": [{"date": date, "place": "Tellban"}],
                 "events": [{"kind": "warrant", "date": date}],
             });

@@ -22,6 +22,14 @@ pub fn key(mention: &IncidentMention) -> String {
     parts.into_iter().flatten().collect::<Vec<_>>().join("-")
 }
 
+/// Whether two mentions have the same date and place. One of them may leave the country out.
+pub fn is_same(one: &IncidentMention, other: &IncidentMention) -> bool {
+    let without_country = |mention: &IncidentMention| key(&IncidentMention { country: None, ..mention.bare() });
+    one.country.zip(other.country).is_none_or(|(one, other)| one == other)
+        && one.date == other.date
+        && without_country(one) == without_country(other)
+}
+
 /// The words of a text in small Latin letters, with hyphens between them.
 pub(super) fn hyphenated(text: &str) -> String {
     let latin = any_ascii::any_ascii(text).to_ascii_lowercase();

@@ -82,6 +82,11 @@ crate::values::code::codes! {
         LinkToNothing = "LINK_TO_NOTHING" { entry: String },
         #[error("links to {entry}, which was annulled: remove the link")]
         LinkToAnnulled = "LINK_TO_ANNULLED" { entry: String },
+        #[error(
+            "links to {proposal}, which is no proposal of this member, is withdrawn, or is more secret than this one: \
+             remove the link, or raise this marking"
+        )]
+        LinkToProposal = "LINK_TO_PROPOSAL" { proposal: String },
         #[error("links the subject to itself: remove the link")]
         LinkToItself = "LINK_TO_ITSELF",
         /// `offered` is the text, or its first such passage, without the names.

@@ -56,11 +56,49 @@ pub(super) async fn pending(
     .bind(sql_limit(limit))
     .fetch_all(&mut *connection)
     .await?;
-    read_all(connection, markings, sealer, &rows).await
+    let found = read_all(connection, markings, sealer, &rows).await?;
+    with_accompanied(connection, markings, sealer, party, found).await
 }
 
 /// The given records, whether or not they are queued, with documents if `documents` is set. Missing ones are left out.
 pub(super) async fn of(
+    connection: &mut Connection,
+    markings: &Markings,
+    sealer: &Sealer,
+    party: MemberId,
+    records: &[RecordId],
+    documents: bool,
+) -> Result<Vec<DeliveryCandidate>, StoreError> {
+    let found = by_ids(connection, markings, sealer, party, records, documents).await?;
+    with_accompanied(connection, markings, sealer, party, found).await
+}
+
+/// Gives each covering note its proposal in place of its link, which no party is sent.
+async fn with_accompanied(
+    connection: &mut Connection,
+    markings: &Markings,
+    sealer: &Sealer,
+    party: MemberId,
+    mut found: Vec<DeliveryCandidate>,
+) -> Result<Vec<DeliveryCandidate>, StoreError> {
+    let proposal_of = |it: &DeliveryCandidate| it.about.filter(|about| it.links == [LinkTarget::Record(*about)]);
+    let ids: Vec<RecordId> = found.iter().filter_map(proposal_of).collect();
+    if ids.is_empty() {
+        return Ok(found);
+    }
+    let proposals = by_ids(connection, markings, sealer, party, &ids, false).await?;
+    let proposals: BTreeMap<RecordId, DeliveryCandidate> = proposals.into_iter().map(|it| (it.record, it)).collect();
+    for note in &mut found {
+        let Some(proposal) = proposal_of(note) else { continue };
+        note.links.clear();
+        note.accompanied = proposals.get(&proposal).cloned().map(Box::new);
+        // A restore can have lost the proposal.
+        note.taken_back |= note.accompanied.is_none();
+    }
+    Ok(found)
+}
+
+async fn by_ids(
     connection: &mut Connection,
     markings: &Markings,
     sealer: &Sealer,
@@ -123,6 +161,7 @@ async fn read_all(
             share,
             reported: codec::reported_copy(row)?,
             links,
+            accompanied: None,
             sealed,
         });
     }

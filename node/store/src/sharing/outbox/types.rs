@@ -35,6 +35,8 @@ pub struct DeliveryCandidate {
     pub reported: Option<ReportedCopy>,
     /// What it points to.
     pub links: Vec<LinkTarget>,
+    /// The proposal that it goes with, if it is a covering note.
+    pub accompanied: Option<Box<Self>>,
     /// The sealed documents, which [`super::Outbox::documents`] opens.
     pub(crate) sealed: Option<SealedDocuments>,
 }

@@ -195,6 +195,7 @@ impl Writer {
             A::OpenQuestion { askers } => {
                 say(words.open_question, words.read_question, &[&language.of_states(codes(askers))])
             }
+            A::Concern { parties } => say(words.concern, words.read_concern, &[&language.of_states(codes(parties))]),
             A::QuestionSince { askers } => {
                 say(words.question_since, words.counts_as_answered, &[&language.of_states(codes(askers))])
             }

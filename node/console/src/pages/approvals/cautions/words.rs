@@ -101,6 +101,8 @@ texts! { pub(super) struct Words {
     read_evidence: "Read it before you decide.", "Lisez-la avant de vous prononcer.";
     open_question: "A question on the proposal has no reply", "Une question sur la proposition est sans réponse";
     read_question: "Read the question {} before you decide.", "Lisez la question {} avant de vous prononcer.";
+    concern: "A partner has concerns about the proposal", "Un partenaire a des réserves sur la proposition";
+    read_concern: "Read the concerns {} before you decide.", "Lisez les réserves {} avant de vous prononcer.";
     question_since: "A question has come since this reply was written",
         "Une question est arrivée depuis la rédaction de cette réponse";
     counts_as_answered: "Once the reply is sent, the question {} counts as answered. If it needs an answer of its \

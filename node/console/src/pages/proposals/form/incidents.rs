@@ -174,9 +174,7 @@ async fn selected_incident(editor: &EditorContext<'_>, proposal: &Proposal) -> R
     let record = Record::get(context.node(), id).await?;
     let Ok(Document::Incident(incident)) = record.own_document() else { return Err(gone()) };
     // Otherwise colleagues who are not cleared for the incident would read of it in the proposal.
-    if incident.marking.tier > proposal.marking.tier
-        || !incident.marking.compartments.is_subset(&proposal.marking.compartments)
-    {
+    if incident.marking.is_more_secret_than(&proposal.marking) {
         return Err(Problem::field(RECORDED, fill(words.higher, &[&record.banner])));
     }
     Ok(occurrence::of(&incident))
