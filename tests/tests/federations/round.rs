@@ -163,7 +163,7 @@ async fn adopt(week: &mut Week) {
     let tabling = week.setup.ok("FR", Operator, &words(&format!("proposal table {}", week.proposals.join(" ")))).await;
     let approval = tabling["id"].as_str().or(tabling["approval"]["id"].as_str()).unwrap();
     let shown = week.setup.read("FR", comity_core::Role::Approver, &["approve", "show", approval]).await;
-    assert!(shown.contains("concern of CA"), "{shown}");
+    assert!(crate::support::flat(&shown).contains("the concerns of Canada"), "{shown}");
     week.setup.approve("FR", approval).await;
     week.vote(&["FR", "DE"], 6).await;
     week.expect(&[("FR", "yes"), ("DE", "yes")]).await;

@@ -6,11 +6,11 @@ use comity_core::list::CaseId;
 use comity_core::messages::news::NewsKind;
 use comity_core::sharing::view::ViewName;
 use comity_core::values::code::{Code as _, RawCode};
-use comity_core::{Cause, FieldProblem, RecordId, RecordKind};
+use comity_core::{Cause, FieldProblem, RecordId, RecordKind, SpiffeId};
 use comity_proto::v1;
 use tonic::{Request, Response, Status};
 
-use crate::caller::{AccessScope, context};
+use crate::caller::context;
 use crate::paging::PAGE_MAX;
 use crate::services::service::service;
 use crate::{convert, status};
@@ -18,10 +18,25 @@ use crate::{convert, status};
 service!(Cases);
 
 const LINES_DEFAULT: usize = 50;
-/// With [`ITEMS_MAX`], as many records as one leaf can name.
 const CASES_MAX: usize = 20;
 const ITEMS_MAX: usize = 50;
 const IDS_MAX: usize = 3;
+
+impl Cases {
+    /// What the log says of a proposal that a request names. No answer has anything of the record itself, which need
+    /// not exist.
+    async fn asked_for(
+        &self,
+        person: &SpiffeId,
+        id: &CaseId,
+        has_ballots: bool,
+    ) -> Result<Option<AccessedResource>, Status> {
+        let CaseId::Proposal(proposal) = *id else { return Ok(None) };
+        let is_known =
+            has_ballots || self.node.records.visibility.may_know(person, proposal).await.map_err(status::of)?;
+        Ok(Some(AccessedResource::record(proposal, None).by(if is_known { "no_title" } else { NOTHING_SHOWN })))
+    }
+}
 
 #[tonic::async_trait]
 impl v1::case_service_server::CaseService for Cases {
@@ -29,12 +44,8 @@ impl v1::case_service_server::CaseService for Cases {
         let (caller, scope) = context(&request)?;
         let id: CaseId = convert::parse("id", &request.into_inner().id)?;
         let case = self.node.ballots.reader.case(&id).await;
-        if let CaseId::Proposal(proposal) = id {
-            // The answer has nothing of the record itself, which need not exist.
-            let is_known = case.as_ref().is_ok_and(|case| !case.ballots.is_empty())
-                || self.node.records.visibility.may_know(&caller.peer.id, proposal).await.map_err(status::of)?;
-            scope.touch(AccessedResource::record(proposal, None).by(if is_known { "no_title" } else { NOTHING_SHOWN }));
-        }
+        let has_ballots = case.as_ref().is_ok_and(|case| !case.ballots.is_empty());
+        scope.touch_all(self.asked_for(&caller.peer.id, &id, has_ballots).await?);
         let comity_app::CaseView { entry, ballots, proposals } = case.map_err(status::of)?;
         let entry = entry.map(|view| convert::entry(view, false, &scope));
         scope.touch_all(ballots.iter().map(comity_app::BallotView::touched));
@@ -54,7 +65,12 @@ impl v1::case_service_server::CaseService for Cases {
         }
         let decisions: Vec<_> = cases.iter().enumerate().map(case_ids).collect::<Result<_, _>>()?;
         let found = self.node.ballots.cautions.backgrounds(&caller.peer.id, &decisions).await.map_err(status::of)?;
-        let backgrounds = found.into_iter().map(|found| background(found, &scope)).collect();
+        let mut shown = Vec::new();
+        for id in decisions.iter().flatten() {
+            shown.extend(self.asked_for(&caller.peer.id, id, false).await?);
+        }
+        let backgrounds = found.into_iter().map(|found| background(found, &mut shown)).collect();
+        caller.record_shown(&self.node, "CaseService/GetBackgrounds", &scope, &shown).await?;
         Ok(Response::new(v1::GetBackgroundsResponse { backgrounds }))
     }
 
@@ -127,11 +143,11 @@ fn case_ids((i, case): (usize, &v1::DecidedCase)) -> Result<Vec<CaseId>, Status>
 }
 
 /// INVARIANT: each title in it is logged.
-fn background(mut found: Background, scope: &AccessScope) -> v1::Background {
+fn background(mut found: Background, shown: &mut Vec<AccessedResource>) -> v1::Background {
     let omitted = u32::try_from(found.shorten(ITEMS_MAX)).unwrap_or(u32::MAX);
     let item = |item: BackgroundItem| {
         let view = if item.title.is_some() { "title" } else { ViewName::Discover.as_str() };
-        scope.touch(AccessedResource::record(item.record, Some(item.version)).by(view));
+        shown.push(AccessedResource::record(item.record, Some(item.version)).by(view));
         v1::BackgroundItem {
             record: item.record.to_string(),
             kind: item.kind.to_string(),

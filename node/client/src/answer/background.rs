@@ -2,6 +2,7 @@
 
 use comity_core::approvals::background::{BackgroundKind, case_of_act, case_of_command};
 use comity_core::list::CaseId;
+use comity_core::messages::reason::Reason;
 use comity_core::records::document::Title;
 use comity_core::{RecordId, Role};
 use comity_proto::v1;
@@ -67,10 +68,15 @@ impl Background {
         let is_wanted = |case: &Vec<CaseId>| decides && !case.is_empty();
         let wire = |case: &Vec<CaseId>| v1::DecidedCase { ids: case.iter().map(CaseId::to_string).collect() };
         let wanted: Vec<v1::DecidedCase> = cases.iter().filter(|case| is_wanted(case)).map(wire).collect();
+        let none = vec![None; cases.len()];
         let mut found = Vec::new();
         for cases in wanted.chunks(CASES_MAX) {
             let request = v1::GetBackgroundsRequest { cases: cases.to_vec() };
-            found.extend(node.cases().get_backgrounds(request).await?.into_inner().backgrounds);
+            match node.cases().get_backgrounds(request).await.map_err(CallError::from) {
+                // People must be able to decide at a node of 0.8.0, which has no such list.
+                Err(error) if error.reason() == Some(Reason::MethodUnknown) => return Ok(none),
+                answer => found.extend(answer?.into_inner().backgrounds),
+            }
         }
         let mut found = found.into_iter();
         let read = |case: Vec<CaseId>| {

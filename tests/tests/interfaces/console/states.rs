@@ -82,7 +82,7 @@ async fn a_blocked_refusal_says_so(setup: &Setup, visitor: &Visitor, entry: &str
     visitor.send(&request, "because=The+grounds+stand.");
     assert!(!visitor.get(&request).text.contains("Your refusal was approved"));
     assert_shows(visitor, &request, "Awaiting approval by a second person");
-    assert_shows(visitor, &request, &format!("Refuse a delisting request ({entry})"));
+    assert_shows(visitor, &request, &format!("Refuse a delisting request (DOE, Ada, {entry})"));
     let second = visitor.send(&request, "because=Another+reason.").text;
     assert!(second.contains("Another request on the same matter awaits approval"), "{second}");
     assert!(second.contains("Another reason."), "{second}");

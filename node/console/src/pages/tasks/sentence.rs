@@ -263,12 +263,14 @@ impl TaskDescriber<'_> {
             }
             TaskKind::GiveOpinion { proposal, .. } => {
                 let of = language.of_state(proposal.originator().as_str());
-                self.say(words.opinion, &[name, &of], format!("/proposals/{proposal}"))
+                self.say(words.opinion, &[name, &of], format!("/proposals/{proposal}#questions")).button(words.comment)
             }
             TaskKind::AttachMeasure { .. } if is_many => {
                 Sentence { to: measures::PATH.to_owned(), ..self.many(words.attach_many) }
             }
-            TaskKind::AttachMeasure { entry } => self.say(words.attach, &[name], format!("/list/{entry}/measure")),
+            TaskKind::AttachMeasure { entry } => {
+                self.say(words.attach, &[name], format!("/list/{entry}/measure")).button(words.record_measure)
+            }
             TaskKind::NumberLinks { .. } if is_many => {
                 Sentence { to: links::PATH.to_owned(), ..self.many(words.links_many) }
             }

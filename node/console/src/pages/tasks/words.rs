@@ -140,6 +140,8 @@ texts! { pub(super) struct Words {
     concern_many: "Consider partners’ concerns about {} proposals",
         "Examiner les réserves de partenaires sur {} propositions";
     opinion: "Give an opinion on “{}”, a proposal {}", "Donner un avis sur « {} », proposition {}";
+    comment: "Ask a question or give an opinion", "Poser une question ou donner un avis";
+    record_measure: "Record a national measure", "Enregistrer une mesure nationale";
     opinion_many: "Give an opinion on {} proposals {}", "Donner un avis sur {} propositions {}";
     attach: "Record your state’s measure on the new entry {}",
         "Enregistrer la mesure de votre État sur la nouvelle inscription {}";
