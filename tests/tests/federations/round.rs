@@ -182,7 +182,7 @@ async fn page_of_attack(week: &Week, name: &str) -> String {
     let site = week.setup.file_at(name);
     week.setup.ok("FR", Operator, &["list", "publish", site.to_str().unwrap()]).await;
     let mut folders = vec![site];
-    let mut attack = String::new();
+    let mut attack = None;
     while let Some(folder) = folders.pop() {
         for path in fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()) {
             if path.is_dir() {
@@ -190,13 +190,13 @@ async fn page_of_attack(week: &Week, name: &str) -> String {
             } else if path.extension().is_some_and(|extension| extension == "html") {
                 let page = fs::read_to_string(&path).unwrap();
                 assert!(!page.contains("FR-P-"), "{}", path.display());
-                if path.ends_with("2017-04-04-tellban.html") && page.contains(r#"<html lang="en""#) {
-                    attack = page;
+                if path.ends_with("en/incident/2017-04-04-tellban/index.html") {
+                    attack = Some(page);
                 }
             }
         }
     }
-    attack
+    attack.unwrap()
 }
 
 #[tokio::test(flavor = "multi_thread")]

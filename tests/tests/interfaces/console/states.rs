@@ -5,7 +5,7 @@ use comity_testkit::wait_until;
 use comity_tests::browser::Browser;
 
 use crate::console::browser::{act_as, axe, look};
-use crate::console::visitor::Visitor;
+use crate::console::visitor::{Visitor, keys};
 use crate::support::Setup;
 
 /// The page, once it has these words.
@@ -79,11 +79,12 @@ async fn a_blocked_refusal_says_so(setup: &Setup, visitor: &Visitor, entry: &str
     let registered = setup.ok("DE", Operator, &["delisting", "list"]).await;
     let request = format!("/requests/{}", registered["requests"][0]["id"].as_str().unwrap());
     shown(visitor, &request, "Refuse the request").await;
+    let in_other_tab = keys(&visitor.get(&request).text, &request);
     visitor.send(&request, "because=The+grounds+stand.");
     assert!(!visitor.get(&request).text.contains("Your refusal was approved"));
     assert_shows(visitor, &request, "Awaiting approval by a second person");
     assert_shows(visitor, &request, &format!("Refuse a delisting request (DOE, Ada, {entry})"));
-    let second = visitor.send(&request, "because=Another+reason.").text;
+    let second = visitor.ask("POST", &request, &format!("{in_other_tab}&because=Another+reason.")).text;
     assert!(second.contains("Another request on the same matter awaits approval"), "{second}");
     assert!(second.contains("Another reason."), "{second}");
     let waiting = setup.ok("FR", Approver, &["approve", "list"]).await;

@@ -75,9 +75,11 @@ struct Answer {
 pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words) = (context.language, Words::of(context.language));
     let request = request_of(context).await?;
+    // A form that comes back with an error keeps what was typed, even if a colleague's answer waits by now.
     let can_answer = context.person.role == Role::Operator
         && is_to_answer(context, &request)
-        && PendingRequests::pending(context, Some(request.id.to_string())).await?.address().is_none();
+        && (context.problem.is_some()
+            || PendingRequests::pending(context, Some(request.id.to_string())).await?.address().is_none());
     let decided = Vec::from_iter(can_answer.then(|| CaseId::Entry(request.entry.clone())));
     let background = Box::pin(Background::of_case(context.node(), decided)).await?;
     let sentence = if request.member == context.person.member {
