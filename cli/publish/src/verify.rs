@@ -24,6 +24,8 @@ use crate::reading::{INDEX_MAX_BYTES, first_special_file, read};
 use crate::site::Site;
 
 const PROOF_MAX_BYTES: u64 = 1024 * 1024 * 1024;
+/// How often a folder is read if each time a new publication replaces it.
+const READINGS_MAX: usize = 5;
 
 /// Why a folder fails verification.
 #[derive(Debug, thiserror::Error)]
@@ -107,6 +109,27 @@ pub struct VerifiedFolder {
 /// # Errors
 /// The first file that differs, with the first line that differs.
 pub fn verify(dir: &Path, genesis: &Arc<Genesis>, known: &KnownVoterRule) -> Result<VerifiedFolder, UnprovenFolder> {
+    of_one_publication(dir, || verify_files(dir, genesis, known))
+}
+
+/// Repeats a reading that has failed while the folder was published anew, since it saw files of two publications.
+fn of_one_publication<T>(
+    dir: &Path,
+    mut reading: impl FnMut() -> Result<T, UnprovenFolder>,
+) -> Result<T, UnprovenFolder> {
+    // The index has the hashes of the data files, so each publication has another one.
+    let index = || read_in(dir, INDEX, INDEX_MAX_BYTES).ok();
+    for _ in 1..READINGS_MAX {
+        let before = index();
+        let result = reading();
+        if result.is_ok() || index() == before {
+            return result;
+        }
+    }
+    reading()
+}
+
+fn verify_files(dir: &Path, genesis: &Arc<Genesis>, known: &KnownVoterRule) -> Result<VerifiedFolder, UnprovenFolder> {
     let proven = verify_proof(dir, genesis, known)?;
     let found = read_in(dir, INDEX, INDEX_MAX_BYTES)?;
     let edition = edition_of(&found)?;
@@ -357,6 +380,28 @@ mod tests {
         let verified = verify(dir, &genesis, &KnownVoterRule::FOUNDERS).unwrap();
         assert_eq!((verified.pages, verified.pages_proven), (listed.lines().count() - 1, false));
         assert_eq!(published(Pages::Without), without);
+    }
+
+    #[test]
+    fn only_a_folder_that_was_published_meanwhile_is_read_again() {
+        let home = tempfile::tempdir().unwrap();
+        // The first readings fail, and during some of those the folder is published.
+        let outcome = |failures: usize, publications: usize| {
+            let mut readings = 0;
+            std::fs::write(home.path().join(INDEX), "0").unwrap();
+            let result = of_one_publication(home.path(), || {
+                readings += 1;
+                if readings <= publications {
+                    std::fs::write(home.path().join(INDEX), readings.to_string()).unwrap();
+                }
+                if readings <= failures { Err(UnprovenFolder::Deltas) } else { Ok(()) }
+            });
+            (result.is_ok(), readings)
+        };
+        assert_eq!(outcome(1, 1), (true, 2));
+        assert_eq!(outcome(1, 0), (false, 1));
+        assert_eq!(outcome(0, 1), (true, 1));
+        assert_eq!(outcome(99, 99), (false, READINGS_MAX));
     }
 
     /// Change these hashes only together with the version of the site, or while that is not released.
