@@ -66,7 +66,9 @@ impl Follower {
             if !matches!(listed.state(), v1::RecordState::Withdrawn | v1::RecordState::Recalled) {
                 let request = v1::GetRecordRequest { id: listed.id.clone(), with_grants: false };
                 let opened = node.records().get_record(request).await.unwrap().into_inner();
-                due.insert(listed.id, v1::Record { cautions: Vec::new(), was_released: false, ..opened });
+                // These fields come only from `GetRecord`.
+                let fed = v1::Record { cautions: Vec::new(), was_released: false, first_receive_time: None, ..opened };
+                due.insert(listed.id, fed);
             }
         }
         if due == self.mirror { Ok(()) } else { Err(format!("the mirror has {:?}\nthe list has {due:?}", self.mirror)) }

@@ -26,7 +26,8 @@ const NO_FREE_TEXT: &str = "request_id page_token id ids etag about record recor
     cursor marking export key text_sha256 cases filter.name ListRecords.title ListBallots.name ListEntries.name \
     ListSubjects.name ScreenName.name SearchPerson.name ReportRefusedPage.reason RequestDossier.add CheckPolicy.text \
     TestPolicy.text SimulatePolicy.text PreviewPolicies.text DeletePartyGroup.name ExtendGroupPolicy.name \
-    DeclineGroupPolicy.name recall motion_json more_records ListTasks.case reasons.tier reasons.compartments";
+    DeclineGroupPolicy.name recall motion_json more_records ListTasks.case reasons.tier reasons.compartments \
+    reply_by also_about PreviewShare.note GetStanding.incident GetStanding.name GetStanding.proposer";
 /// Of those, the ones in which any word is a valid id. The others must store nothing that is no id.
 const ANY_WORD_IS_AN_ID: [&str; 6] =
     [".request_id", ".list", ".programmes", ".export", "Group.name", "GroupPolicy.name"];

@@ -164,7 +164,8 @@ async fn edit_and_share(typist: &mut Typist<'_>, Case { proposal, evidence, inci
     typist.call("FR", "ChangeConditions", &format!("id: '{evidence}' add: '~'")).await;
     typist.call("FR", "ChangeConditions", &format!("id: '{evidence}' remove: 1 reason: '~'")).await;
     for (noun, id) in [("proposal", proposal), ("evidence", evidence), ("incident", attack)] {
-        typist.approved("FR", "ShareRecords", &format!("records {{ id: '{id}' }} parties: 'DE'")).await;
+        let note = if id == proposal { "note: '~'" } else { "" };
+        typist.approved("FR", "ShareRecords", &format!("records {{ id: '{id}' }} parties: 'DE' {note}")).await;
         until(typist, "DE", &format!("{noun} show {id}"), |_| true).await;
     }
     // This text goes on waiting, so only its approval has it.
