@@ -295,7 +295,11 @@ async fn share(session: &mut Session<'_>, kind: RecordKind, options: ShareOption
     let reached = request.preview(&node).await.map_err(|error| asked.refused(error))?;
     warn_of_hidden_records(session, &reached);
     let note = CoveringNote::new(options.reply_by, options.note.as_deref().unwrap_or_default());
+    let has_note = note.is_some();
     let approval = request.send_with_note(&node, note).await.map_err(|e| asked.refused(e))?;
+    if has_note {
+        warn_of_blocked_notes(session, &approval.preview_of_share(&node).await);
+    }
     options.until.iter().for_each(|until| session.output.note(&until.in_local_and_utc()));
     // Sharing makes no command for the list, so there is nothing to sign.
     approve::report_pending(session, &node, approval, |_| false).await?;
@@ -318,6 +322,15 @@ pub(crate) async fn warn_if_hidden_from(session: &mut Session<'_>, node: &Node, 
 /// Warns of the partners that would see nothing of a record, with the reasons.
 fn warn_of_hidden_records(session: &mut Session<'_>, reached: &[ReleasePreview]) {
     reached.iter().filter_map(view::hidden_warning).for_each(|warning| session.output.note(&warning));
+}
+
+fn warn_of_blocked_notes(session: &mut Session<'_>, reached: &[ReleasePreview]) {
+    for ReleasePreview { party, record, .. } in ReleasePreview::of_blocked_notes(reached) {
+        session.output.note(&format!(
+            "{party} would get the proposals without your note and its day for replies\n\
+             next:  comity policy explain {record} --party {party}"
+        ));
+    }
 }
 
 async fn withdraw(session: &mut Session<'_>, kind: RecordKind, id: RecordId, yes: bool) -> Result<(), Failure> {

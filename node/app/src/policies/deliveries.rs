@@ -158,7 +158,8 @@ impl Policies {
     ) -> Explanation {
         let header = self.candidate_header(candidate);
         let terms = situation.terms();
-        let (in_force, now) = (self.in_force.load(), comity_system::now());
+        let in_force = self.in_force.load();
+        let now = comity_system::now();
         let mut explained = in_force.explain(self.members.member(), party, &header, terms.as_ref(), now);
         let of_proposal = self.level_of_accompanied(&in_force, party, candidate, now);
         if of_proposal.is_some_and(|level| level.action < Some(ReleaseLevel::Read)) {

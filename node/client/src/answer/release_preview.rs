@@ -1,12 +1,12 @@
 //! Sharing records, and what each partner would see of them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::approvals::action::{Action, RecordAction};
 use comity_core::approvals::approval::CautionCode;
 use comity_core::records::document::CoveringNote;
 use comity_core::sharing::obstacle::Obstacle;
-use comity_core::{MemberId, RecordId, VersionId};
+use comity_core::{MemberId, RecordId, RecordKind, VersionId};
 use comity_proto::v1;
 use jiff::Timestamp;
 
@@ -140,6 +140,20 @@ impl ReleasePreview {
             sees: if reached.sees.is_empty() { AccessLevel::Nothing } else { AccessLevel::from_word(&reached.sees) },
             obstacle: reached.missing.into_iter().next().map(|english| Coded::read(code, english)),
         })
+    }
+
+    /// Of the previews of a share with a covering note: one copy of the note for each party that would read a proposal
+    /// and no note.
+    pub fn of_blocked_notes(previews: &[Self]) -> Vec<&Self> {
+        let readers = |kind: RecordKind| -> BTreeSet<MemberId> {
+            let of_kind = previews.iter().filter(|preview| preview.record.kind() == kind);
+            let read = of_kind.filter(|preview| matches!(preview.sees, AccessLevel::Read | AccessLevel::ReadSources));
+            read.map(|preview| preview.party).collect()
+        };
+        let note_of = |party: &MemberId| {
+            previews.iter().find(|preview| preview.party == *party && preview.record.kind() == RecordKind::Opinion)
+        };
+        readers(RecordKind::Proposal).difference(&readers(RecordKind::Opinion)).filter_map(note_of).collect()
     }
 
     /// Whether the party's node is too old to read the record.

@@ -118,7 +118,8 @@ fn filter(context: &RequestContext) -> Result<StandingFilter, Problem> {
 }
 
 async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (context.language, Words::of(context.language));
+    let language = context.language;
+    let words = Words::of(language);
     let filter = filter(context)?;
     let standing = Standing::get(context.node(), &filter).await?;
     // Votes, and names that are not adopted, have no marking of their own.

@@ -49,7 +49,8 @@ fn changed_links(language: Language, amendment: &LinkAmendment, ends: &BTreeMap<
 
 /// It has no first step: all entries of the task are ticked.
 pub(super) async fn check(context: &RequestContext) -> Result<PageContent, Problem> {
-    let (language, words) = (context.language, Words::of(context.language));
+    let language = context.language;
+    let words = Words::of(language);
     let amendments = LinkAmendment::all(context.node()).await?;
     let ids: Vec<String> = amendments.iter().map(|amendment| amendment.entry.id.to_string()).collect();
     let links = amendments.iter().flat_map(|amendment| &amendment.after.subject.links);

@@ -29,7 +29,8 @@ texts! { struct Words {
 
 /// The tags and links for an own message that is meant for a partner.
 pub(super) async fn status(context: &RequestContext, message: &Record) -> Result<Vec<Cell>, Problem> {
-    let (language, words) = (context.language, Words::of(context.language));
+    let language = context.language;
+    let words = Words::of(language);
     let mut cells = Vec::new();
     if message.all_shares.is_empty() {
         let asked = PendingRequests::pending(context, Some(message.id.to_string())).await?;
@@ -54,7 +55,8 @@ pub(super) async fn status(context: &RequestContext, message: &Record) -> Result
 
 /// A message whose approval has failed says so in the words of that approval.
 async fn why_not_sent(context: &RequestContext, message: &Record) -> Result<Cell, Problem> {
-    let (language, words) = (context.language, Words::of(context.language));
+    let language = context.language;
+    let words = Words::of(language);
     let filter = ApprovalFilter { decided: true, about: Some(message.id.to_string()) };
     let (newest, _) = Approval::list(context.node(), &filter, 1).await?;
     Ok(match newest.first().filter(|approval| approval.state == ApprovalState::Failed) {
@@ -65,7 +67,8 @@ async fn why_not_sent(context: &RequestContext, message: &Record) -> Result<Cell
 
 /// One tag for each partner that sees nothing of it.
 async fn blocked_tags(context: &RequestContext, message: &Record) -> Vec<Cell> {
-    let (language, words) = (context.language, Words::of(context.language));
+    let language = context.language;
+    let words = Words::of(language);
     let unseen: Vec<&Share> = message.all_shares.iter().filter(|share| share.sees_nothing).collect();
     let mut reached = Vec::new();
     // Only operators may ask for the reason. The status is shown without it, too.

@@ -148,9 +148,14 @@ pub(in crate::pages) async fn ask(context: &RequestContext, to: String) -> Resul
     let mut request = ShareRequest::one(context.parsed_id("id")?, Some(form_etag(context)?), parties);
     request.until = last_day::typed_end(context).map_err(|why| Problem::field(last_day::FIELD, why))?;
     request.records.extend(shared_evidence::ticked_records(context)?);
-    let approval = request.send_with_note(context.node(), covering_note::typed(context)?).await?;
+    let note = covering_note::typed(context)?;
+    let has_note = note.is_some();
+    let approval = request.send_with_note(context.node(), note).await?;
+    let warnings = if has_note { covering_note::warnings(context, &approval).await } else { Vec::new() };
     // There is no signed command for sharing.
-    signatures::pending_result(context, to, approval, |_| false).await
+    let mut done = signatures::pending_result(context, to, approval, |_| false).await?;
+    done.message.extend(warnings.iter().map(|warning| format!(" {warning}")));
+    Ok(done)
 }
 
 /// The parties that were chosen in the form. If there is none, or one is invalid, the error is `choose`.

@@ -64,7 +64,8 @@ pub(super) async fn choices(
         }
     }
     let choice = |record: &Record| {
-        let (labelled, others) = (case::Words::of(language).labelled, record.named_and_others(parties).1);
+        let labelled = case::Words::of(language).labelled;
+        let (_, others) = record.named_and_others(parties);
         let seen = views.get(&record.id).into_iter().flatten();
         let mut note = vec![format!("{}.", record.banner)];
         note.extend(seen.map(|(view, parties)| fill(labelled, &[&names(language, parties), view])));
