@@ -31,6 +31,7 @@ mod proposals;
 mod records;
 mod refusals;
 mod relay;
+mod rounds;
 mod screening;
 mod search;
 mod served;

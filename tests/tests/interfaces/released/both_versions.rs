@@ -44,6 +44,7 @@ async fn nodes_of_both_versions_decide_cosign_and_exchange_together() {
     consent_to_use_in_court(&setup, &proposal).await;
     let of_australia = exchange(&setup, "AU", "DE").await;
     correction_reaches_an_old_node(&setup, &of_australia).await;
+    old.read_a_covering_note(&setup, &of_australia).await;
     old.commands_work_at(&setup, "CA").await;
     old.take_part_in_a_set(&setup).await;
     partitions_reach_every_node(&setup).await;
@@ -158,6 +159,20 @@ impl Programs {
         let message = String::from_utf8_lossy(&output.stderr);
         assert!(output.status.success(), "the released `comity {}`: {message}", arguments.join(" "));
         serde_json::from_slice(&output.stdout).unwrap()
+    }
+
+    /// The note of a new node reaches an old one, with its day for replies.
+    async fn read_a_covering_note(&self, setup: &Setup, shared: &str) {
+        let share = ["proposal", "share", shared, "--with", "DE", "--note", "Urgent.", "--reply-by", "2099-01-20"];
+        setup.approved("AU", Operator, &share).await;
+        let note = wait_until("the note", async || {
+            let listed = self.run(setup, "DE", Operator, &["opinion", "list", "--on", shared]);
+            listed["records"][0]["id"].as_str().map(str::to_owned).ok_or(listed)
+        })
+        .await;
+        let shown = self.run(setup, "DE", Operator, &["opinion", "show", &note]).to_string();
+        assert!(shown.contains("Urgent."), "{shown}");
+        assert!(shown.contains("2099-01-20"), "{shown}");
     }
 
     /// People of a member with a new node can still use the old command.
