@@ -12,8 +12,10 @@ mod from_files;
 mod heads;
 mod log;
 mod offline;
+mod partner_readers;
 mod parts;
 mod person;
+mod readers;
 mod reconcile;
 mod remembered_heads;
 mod report;
@@ -53,7 +55,7 @@ pub(crate) enum AuditCommand {
     Log(log::LogOptions),
     /// Show everybody who saw a record: parties it was sent to, people, refusals; each version, when, under which policy
     ///
-    /// Only this node's log is read. Who saw a party's copy is in that party's log.
+    /// Only this node's log is read. Who saw a party's copy is in the report of that party's auditor.
     #[command(
         name = "who-saw",
         after_long_help = "Examples:\n  comity audit who-saw FR-P-8K3M9QXT2V4N6R7W\n  comity audit who-saw FR-P-8K3M9QXT2V4N6R7W --since 2026-11-01 -o json"
@@ -63,7 +65,17 @@ pub(crate) enum AuditCommand {
         record: who_saw::RecordOrBallot,
         #[command(flatten)]
         time: Period,
+        /// A party's report of its readers, which is verified and shown; may be given several times
+        #[arg(long, value_name = "FILE")]
+        report: Vec<PathBuf>,
     },
+    /// Show who here has read a partner's record, and write a report of that for the partner's auditor
+    ///
+    /// For each reader the report has a number, the most that they saw, whether they exported it, and their first and
+    /// last day. It proves that it comes from this node's log.
+    #[command(after_long_help = "Examples:\n  comity audit readers FR-E-8K3M9QXT2V4N6R7W\n  \
+        comity audit readers FR-E-8K3M9QXT2V4N6R7W -O readers.json --name desk-7")]
+    Readers(readers::ReadersOptions),
     /// Show what a person or node did: by action and record, how often, with what outcome, from where
     #[command(
         after_long_help = "Examples:\n  comity audit person operator/desk-7\n  comity audit person spiffe://de.comity.example/node/node-1 --since 30d"
@@ -210,7 +222,8 @@ pub(crate) enum AuditCommand {
 pub(crate) async fn run(command: AuditCommand, session: &mut Session<'_>) -> Result<(), Failure> {
     match command {
         AuditCommand::Log(options) => log::run(session, options).await,
-        AuditCommand::WhoSaw { record, time } => who_saw::run(session, record, time).await,
+        AuditCommand::WhoSaw { record, time, report } => Box::pin(who_saw::run(session, record, time, &report)).await,
+        AuditCommand::Readers(options) => Box::pin(readers::run(session, options)).await,
         AuditCommand::Person { person, time } => person::run(session, person, time).await,
         AuditCommand::Summary { by, mut time } => {
             time.default_since("7d");

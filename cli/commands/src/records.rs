@@ -252,7 +252,7 @@ async fn list(
             vec![
                 view::title_of(record),
                 record.id.to_string(),
-                view::status_text(record.state, status) + if record.is_open_question { ", no reply yet" } else { "" },
+                view::status_text(record.state, status) + remark_on_message(record),
                 banner_in_cell(&record.banner),
                 in_cell(&record.readers()),
             ]
@@ -390,5 +390,14 @@ fn warn_if_overdue(session: &mut Session<'_>, document: &Document) {
         session
             .output
             .note(&format!("warning: due: {} is in the past, so partners get an overdue request", inquiry.due));
+    }
+}
+
+/// What the status of an opinion leaves out.
+const fn remark_on_message(record: &Record) -> &'static str {
+    match (record.is_open_question, record.is_earlier_support) {
+        (true, _) => ", no reply yet",
+        (_, true) => ", on an earlier version",
+        _ => "",
     }
 }

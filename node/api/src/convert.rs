@@ -30,7 +30,7 @@ pub(crate) use self::items::{held_copy, proven_items, sealed_item};
 pub(crate) use self::lists::{entry, entry_status, from_measure, list_status, publication, quorum};
 pub(crate) use self::matches::{candidate, matched_subject};
 pub(crate) use self::members::members;
-pub(crate) use self::policies::{case_outcome, explanation, party_group, policy_preview, simulation};
+pub(crate) use self::policies::{case_outcome, effective_time, explanation, party_group, policies_preview, simulation};
 pub(crate) use self::records::{
     delisting_request, held_record, kind, lost_record, message, onward_release, parse_standing, recall,
     received_recall, record, record_because, release_preview, retained_copy, withheld_share,

@@ -115,6 +115,7 @@ pub use pins::PinnedKeys;
 pub use pins::file::{PinsFile, PinsFileError};
 pub use policies::change_cautions::ChangeCautions;
 pub use policies::files::{PolicyFilesError, WrongFile, load_policies};
+pub use policies::shared::PoliciesPreview;
 pub use policies::simulation::{SimulatedRecord, Simulation};
 pub use policies::{Policies, PolicyView};
 pub use recalls::applicant_copy::{ExportedRecord, ExportedVersion};

@@ -13,7 +13,7 @@ pub(crate) mod files;
 mod groups;
 pub(crate) mod paused;
 pub(crate) mod releases;
-mod shared;
+pub(crate) mod shared;
 pub(crate) mod simulation;
 pub(crate) mod terms;
 mod unconfirmed;

@@ -169,6 +169,16 @@ impl Recalls {
         Ok(ApprovalRequest::new(author, action, summary, Some(row.version)))
     }
 
+    /// Whether [`Self::request_recall`] would refuse an own record, because it has never left.
+    ///
+    /// # Errors
+    /// The store cannot be read.
+    #[boxed]
+    pub async fn has_nothing_to_recall(&self, person: &SpiffeId, record: RecordId) -> Result<bool, AppError> {
+        let parties = self.store.outbox().ever_received(record).await.map_err(InternalError::Store)?;
+        Ok(parties.is_empty() && self.dossiers.addressees_of(Some(person), record).await?.named.is_empty())
+    }
+
     pub(crate) async fn recall(
         &self,
         author: &SpiffeId,
@@ -324,13 +334,16 @@ impl Recalls {
             RecallAction::Recall { recall, id, .. } => self.plan_recall(recall.about, *id).await,
             RecallAction::RecallLost { record: Some(record), .. } => Ok(self.ensure_is_lost(context, *record).await?),
             RecallAction::HoldCopy { record, because: Some(_) } => Ok(self.ensure_has_copy(*record).await?),
+            RecallAction::CannotComply { recall, because: None } => {
+                Ok(self.ensure_may_answer_destroyed(context, *recall).await?)
+            }
             RecallAction::Erase(erasure) => self.plan_erasure(context, erasure).await,
             RecallAction::EraseMany(erasures) => Ok(self.plan_erasures(context, erasures).await?),
             RecallAction::RecallLost { record: None, .. }
             | RecallAction::HoldCopy { because: None, .. }
             | RecallAction::TakeBack(_)
             | RecallAction::EraseReasons { .. }
-            | RecallAction::CannotComply { .. } => Ok(()),
+            | RecallAction::CannotComply { because: Some(_), .. } => Ok(()),
         }
     }
 

@@ -15,7 +15,7 @@ mod watched;
 pub use self::access::{Access, InvalidAccess, Part, Touch};
 pub use self::calls::{
     AccessBatch, AccessExport, AccessWatch, ExportChunk, ExportSelection, IndexCheck, IndexProgress, NewestAccesses,
-    UnsearchedParts, WatchRange,
+    UnsearchedParts, WatchRange, is_unknown,
 };
 pub use self::cursor::Cursor;
 pub use self::filter::AccessFilter;

@@ -109,7 +109,7 @@ pub use self::open_ballots::OpenBallots;
 pub use self::personal_data_hits::{PersonalDataHit, PersonalDataHits};
 pub use self::pins::PinnedKeys;
 pub use self::policy::{BlockedAnswer, Policy, PolicyCheck, RestoreConfirmation};
-pub use self::policy_groups::{PartyGroups, PoliciesRequest};
+pub use self::policy_groups::{PartyGroups, PoliciesPreview, PoliciesRequest};
 pub use self::policy_trial::{
     ActionDecision, CaseOutcome, Condition, Conjunct, Explanation, HardRule, PolicyState, PolicyTest, SimulatedChange,
     Simulation, Truth,

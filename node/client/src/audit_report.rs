@@ -6,6 +6,7 @@
 mod archives;
 mod figures;
 mod log_state;
+mod recalls;
 mod sign_off;
 #[cfg(test)]
 mod tests;
@@ -17,7 +18,7 @@ use comity_core::audit::access::certificate::names_certificate;
 use comity_core::audit::access::review::SignOff;
 use comity_core::audit::access::{AccessLeaf, DeclaredLoss, LostRange};
 use comity_core::audit::anomaly::Rules;
-use comity_core::{Marking, MemberId, SpiffeId, Timestamp};
+use comity_core::{Marking, MemberId, RecordId, SpiffeId, Timestamp};
 use jiff::ToSpan as _;
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
@@ -26,6 +27,7 @@ use serde::Serialize;
 use self::archives::ArchivedLeaves;
 pub use self::figures::{Figure, Section};
 pub use self::log_state::LogState;
+use self::recalls::RecallTally;
 use self::sign_off::FORMAT;
 pub use self::sign_off::{NotSignable, last as last_sign_off, review_of, sign_off, with_findings};
 use crate::accesses::{Access, Tally, UnfinishedCalls};
@@ -177,6 +179,7 @@ struct FigureCounter {
     previous: Option<SignOff>,
     anomalies: AnomalySearch,
     figures: Tally<Figure>,
+    recalls: RecallTally,
     total: u64,
     leaves: BTreeMap<Figure, u64>,
     losses: Vec<Loss>,
@@ -207,6 +210,7 @@ impl FigureCounter {
             selection,
             previous,
             figures: Tally::default(),
+            recalls: RecallTally::default(),
             total: 0,
             leaves: BTreeMap::new(),
             losses: Vec::new(),
@@ -244,7 +248,11 @@ impl FigureCounter {
         self.unfinished.take(&access);
         self.late += u64::from(Some(at) < self.selection.start.since);
         self.total += 1;
-        Figure::each(&access.record, &self.zone, |figure, _| {
+        Figure::each(&access.record, &self.zone, |figure, thing| {
+            if figure.is_of_recalls() {
+                let record = thing.map(|thing| thing.resource.as_str()).filter(|id| id.parse::<RecordId>().is_ok());
+                return record.into_iter().for_each(|record| self.recalls.add(figure.clone(), record));
+            }
             if figure.section != Section::Leaves {
                 return self.figures.add(figure, &access);
             }
@@ -308,8 +316,22 @@ impl Report {
         }
         let unread_archives = counting.unread_archives();
         let history_from = counting.archived.map(|archived| archived.before_leaf);
-        let FigureCounter { mut selection, figures, losses, unfinished, anomalies, late, ahead, total, leaves, .. } =
-            counting;
+        let FigureCounter {
+            mut selection,
+            figures,
+            recalls,
+            losses,
+            unfinished,
+            anomalies,
+            late,
+            ahead,
+            total,
+            leaves,
+            ..
+        } = counting;
+        let left_out = figures.left_out() + recalls.left_out();
+        let mut counts = recalls.into_figures(node.member().as_str());
+        counts.extend(figures.rows().map(|(figure, seen)| (figure.clone(), seen.times)));
         let mut leaves = Vec::from_iter(leaves.into_iter().map(|(figure, count)| FigureCount { figure, count }));
         leaves.sort_by_key(|row| row.figure.subject.is_empty());
         // A search for the rows of a figure need not read earlier leaves then.
@@ -329,11 +351,8 @@ impl Report {
             complete: !is_void && unread_archives.is_none(),
             total_leaves: total,
             leaves,
-            left_out: figures.left_out(),
-            figures: figures
-                .rows()
-                .map(|(figure, seen)| FigureCount { figure: figure.clone(), count: seen.times })
-                .collect(),
+            left_out,
+            figures: counts.into_iter().map(|(figure, count)| FigureCount { figure, count }).collect(),
             losses,
             unfinished: unfinished.into_accesses().into_iter().map(UnfinishedCall::from).collect(),
             anomalies: Anomalies { history_from, ..anomalies.finish() },

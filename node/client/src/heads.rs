@@ -104,14 +104,7 @@ impl Heads {
         let may_fetch_list = given.is_none();
         let mut trust = given.unwrap_or_else(|| Trust::of_genesis(node));
         if may_fetch_list && self.needs_list(&trust.roster, older, accepts_uncosigned) {
-            match exported_list(node).await {
-                Ok(list) => {
-                    let genesis = Arc::new(node.genesis().clone());
-                    trust = Trust::of_list(list_file::verify(&mut list.as_slice(), &genesis, node.known())?, node);
-                }
-                Err(error) if is_nothing_agreed(&error) => {}
-                Err(error) => return Err(error.into()),
-            }
+            trust = Trust::newest(node).await?;
         }
         Ok(self.verify_with(trust, node.member(), accepts_uncosigned)?)
     }
@@ -174,6 +167,23 @@ impl Trust {
         let mut roster = LogRoster::of_genesis(node.genesis());
         roster.put_newer(node.row());
         Self { federation: node.genesis().federation(), roster }
+    }
+
+    /// Uses the node's public list, or the genesis if nothing is agreed yet.
+    async fn newest(node: &Node) -> Result<Self, UnverifiedHeads> {
+        match exported_list(node).await {
+            Ok(list) => {
+                let genesis = Arc::new(node.genesis().clone());
+                Ok(Self::of_list(list_file::verify(&mut list.as_slice(), &genesis, node.known())?, node))
+            }
+            Err(error) if is_nothing_agreed(&error) => Ok(Self::of_genesis(node)),
+            Err(error) => Err(error.into()),
+        }
+    }
+
+    /// The same for a partner's log. A recipient has no list, and so knows only the keys of the genesis.
+    pub async fn for_partners(node: &Node) -> Result<Self, UnverifiedHeads> {
+        if node.row().voting { Self::newest(node).await } else { Ok(Self::of_genesis(node)) }
     }
 
     /// Uses the public list, which is proved from the genesis. It includes members that joined, left or changed keys since. Either can be the

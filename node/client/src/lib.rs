@@ -31,6 +31,7 @@ pub mod log_check;
 pub mod log_proof;
 pub mod log_trust;
 mod pages;
+pub mod readers;
 mod refusal;
 mod roster_files;
 pub mod signing;

@@ -1,5 +1,7 @@
 //! Proves a node's access log or single leaves of it, and finds out how much of it other members have cosigned.
 
+use std::collections::BTreeMap;
+
 use comity_core::audit::access::{AccessLeaf, Attested};
 use comity_core::signatures::checkpoint::InvalidCheckpoint;
 use comity_core::values::canonical::Hex32;
@@ -96,6 +98,8 @@ pub struct ProvenLeaves {
     pub attested: Attested,
     /// The number of leaves that the checkpoint covers.
     pub size: u64,
+    /// The roots of that log at its present size, and at the older ones that the proof has.
+    pub(crate) roots: BTreeMap<u64, Hex32>,
 }
 
 #[derive(Debug, thiserror::Error)]
@@ -117,7 +121,15 @@ pub enum NotProven {
 /// # Errors
 /// They could not be proved.
 pub async fn prove(node: &Node, leaves: Vec<u64>) -> Result<ProvenLeaves, NotProven> {
-    let mut export = AccessExport::open(node, ExportSelection::Leaves(leaves.clone()), Vec::new()).await?;
+    let bundle = bundle_of_leaves(node, leaves.clone(), Vec::new()).await?;
+    let proven = verify_bundle(&verified_heads(node).await?.trust, &bundle)?;
+    let is_asked = proven.accesses.iter().map(|access| access.leaf).eq(leaves);
+    if is_asked && proven.attested.member == node.member() { Ok(proven) } else { Err(NotProven::Others) }
+}
+
+/// The bundle also proves that the log continues its checkpoints of the sizes in `older`. It is not verified yet.
+pub(crate) async fn bundle_of_leaves(node: &Node, leaves: Vec<u64>, older: Vec<u64>) -> Result<Vec<u8>, NotProven> {
+    let mut export = AccessExport::open(node, ExportSelection::Leaves(leaves), older).await?;
     let mut bundle = Vec::new();
     while let Some(chunk) = export.next().await? {
         bundle.extend(chunk.bytes);
@@ -125,9 +137,7 @@ pub async fn prove(node: &Node, leaves: Vec<u64>) -> Result<ProvenLeaves, NotPro
             return Err(NotProven::Others);
         }
     }
-    let proven = verify_bundle(&verified_heads(node).await?.trust, &bundle)?;
-    let is_asked = proven.accesses.iter().map(|access| access.leaf).eq(leaves);
-    if is_asked && proven.attested.member == node.member() { Ok(proven) } else { Err(NotProven::Others) }
+    Ok(bundle)
 }
 
 /// The checkpoint of a node's access log that other members have cosigned, and who they are. No leaves are read.
@@ -156,7 +166,7 @@ pub(crate) async fn verified_heads(node: &Node) -> Result<VerifiedHeads, NotProv
     })
 }
 
-fn verify_bundle(trust: &Trust, bundle: &[u8]) -> Result<ProvenLeaves, BundleFault> {
+pub(crate) fn verify_bundle(trust: &Trust, bundle: &[u8]) -> Result<ProvenLeaves, BundleFault> {
     let (mut checker, mut accesses) = (Checker::new(trust, Vec::new()), Vec::new());
     checker.push(bundle, |leaf| accesses.push((leaf.number, leaf.read())))?;
     let verified = checker.finish()?;
@@ -164,6 +174,7 @@ fn verify_bundle(trust: &Trust, bundle: &[u8]) -> Result<ProvenLeaves, BundleFau
     Ok(ProvenLeaves {
         accesses: accesses.collect::<Result<_, BundleFault>>()?,
         size: verified.proven.header.note.checkpoint.size,
+        roots: verified.proven.roots,
         attested: verified.attested,
     })
 }

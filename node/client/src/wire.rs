@@ -4,6 +4,7 @@ use std::fmt::Display;
 use std::str::FromStr;
 
 use comity_core::list::Choice;
+use comity_core::sharing::effective_time::EffectiveTime;
 use comity_proto::v1;
 use jiff::Timestamp;
 use serde::Serializer;
@@ -108,6 +109,14 @@ pub fn document_json(document: &[u8]) -> Option<Value> {
 
 pub fn instant(at: Option<&prost_types::Timestamp>) -> Option<Timestamp> {
     at.and_then(|at| Timestamp::new(at.seconds, at.nanos).ok())
+}
+
+pub(crate) fn effective_time(from: v1::EffectiveTime) -> EffectiveTime {
+    match instant(from.time.as_ref()) {
+        Some(at) => EffectiveTime::At(comity_core::Timestamp::from_jiff(at)),
+        None if from.is_on_readmission => EffectiveTime::OnReadmission,
+        None => EffectiveTime::Now,
+    }
 }
 
 pub fn to_wire(at: Timestamp) -> prost_types::Timestamp {

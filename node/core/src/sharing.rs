@@ -3,6 +3,7 @@
 //! It mainly uses `values`, `records`, `members` and `signatures`.
 
 pub mod dossier;
+pub mod effective_time;
 pub mod holder;
 pub mod no_access;
 pub mod obstacle;

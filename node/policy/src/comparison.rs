@@ -1,6 +1,7 @@
 //! What a party gains and loses of one record by a new policy or a share: [`deliver`] now, and whenever a rule ends.
 
 use comity_core::Timestamp;
+use comity_core::sharing::effective_time::EffectiveTime;
 use comity_core::sharing::release::{PartyStatus, ReleaseLevel};
 
 use crate::delivery::{Cap, Delivery, DeliveryInputs, Loss, PartyCopyState, Permission, deliver};
@@ -11,16 +12,6 @@ pub struct Step {
     pub at: Timestamp,
     pub before: Permission,
     pub after: Permission,
-}
-
-/// When a change takes effect.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum EffectiveTime {
-    Now,
-    /// A rule ends then.
-    At(Timestamp),
-    /// The party is suspended or expelled, and keeps what it has until then.
-    OnReadmission,
 }
 
 /// A gain or a loss.

@@ -33,7 +33,7 @@ mod schema;
 mod vocabulary;
 
 pub use cases::{CaseOutcome, Cases};
-pub use comparison::{Change, Comparison, EffectiveTime, Step, compare, gains_by_share};
+pub use comparison::{Change, Comparison, Step, compare, gains_by_share};
 pub use decide::{Decision, Level, Policies};
 pub use delivery::{
     Cap, Delivery, DeliveryInputs, HeldCopy, Loss, LostCopy, PartyCopyState, Pauses, Permission, ShareState, deliver,

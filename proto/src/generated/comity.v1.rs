@@ -147,6 +147,9 @@ pub struct Approval {
     /// VERSION_CHANGED or AUTHOR_REVOKED. Also in lists.
     #[prost(string, tag = "37")]
     pub lapse_reason: ::prost::alloc::string::String,
+    /// For each of the `erasures` in `details`: its `stop`, as in PlannedErasure. Only from GetApproval.
+    #[prost(string, repeated, tag = "38")]
+    pub erasure_stops: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// One step of what the rules would do. The steps come in order.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -210,6 +213,19 @@ pub struct ApprovalObstacles {
     /// For a policy: whether the partner would see more of the record than now.
     #[prost(bool, optional, tag = "2")]
     pub widens: ::core::option::Option<bool>,
+    /// For a policy: from when that holds.
+    #[prost(message, optional, tag = "3")]
+    pub from: ::core::option::Option<EffectiveTime>,
+}
+/// When a change of what a partner sees takes effect. With neither field, that is at the approval.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct EffectiveTime {
+    /// A rule of a policy ends then.
+    #[prost(message, optional, tag = "1")]
+    pub time: ::core::option::Option<::prost_types::Timestamp>,
+    /// The party is suspended or expelled, and keeps what it has until then.
+    #[prost(bool, tag = "2")]
+    pub is_on_readmission: bool,
 }
 /// What author and approver should know. It does not prevent the approval.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -1136,6 +1152,12 @@ pub struct Record {
     /// Only in such a list: it is a question that no later reply answers, and its partner has the proposal.
     #[prost(bool, tag = "32")]
     pub is_open_question: bool,
+    /// Own records, if GetRecord asks for the grants: no party has received it, and the caller knows of no dossier with it.
+    #[prost(bool, tag = "33")]
+    pub has_nothing_to_recall: bool,
+    /// Only when the opinions about one proposal are listed: it is support from before the proposal's present version.
+    #[prost(bool, tag = "34")]
+    pub is_earlier_support: bool,
 }
 /// A question, opinion or reply between the originator of a proposal and one partner.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -3696,6 +3718,23 @@ pub struct SignOffReviewRequest {
     #[prost(string, tag = "2")]
     pub request_id: ::prost::alloc::string::String,
 }
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct LogReadersReportRequest {
+    /// The partner's record whose readers are reported.
+    #[prost(string, tag = "1")]
+    pub record: ::prost::alloc::string::String,
+    /// In hexadecimal (docs/readers.md).
+    #[prost(string, tag = "2")]
+    pub report_sha256: ::prost::alloc::string::String,
+    /// The same request with the same id is done once. At most 64 characters.
+    #[prost(string, tag = "3")]
+    pub request_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct LogReadersReportResponse {
+    #[prost(uint64, tag = "1")]
+    pub leaf: u64,
+}
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetLastSignOffRequest {}
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -4069,6 +4108,31 @@ pub mod audit_service_client {
                 .insert(GrpcMethod::new("comity.v1.AuditService", "SignOffReview"));
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
+        /// Writes a leaf that has the SHA-256 of a report of readers, and names nobody. The report travels with its proof.
+        pub async fn log_readers_report(
+            &mut self,
+            request: impl tonic::IntoRequest<super::LogReadersReportRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::LogReadersReportResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.AuditService/LogReadersReport",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.AuditService", "LogReadersReport"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
         /// The sign-off whose period ends last.
         pub async fn get_last_sign_off(
             &mut self,
@@ -4234,6 +4298,14 @@ pub mod audit_service_server {
             &self,
             request: tonic::Request<super::SignOffReviewRequest>,
         ) -> std::result::Result<tonic::Response<super::SignOff>, tonic::Status>;
+        /// Writes a leaf that has the SHA-256 of a report of readers, and names nobody. The report travels with its proof.
+        async fn log_readers_report(
+            &self,
+            request: tonic::Request<super::LogReadersReportRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::LogReadersReportResponse>,
+            tonic::Status,
+        >;
         /// The sign-off whose period ends last.
         async fn get_last_sign_off(
             &self,
@@ -4776,6 +4848,52 @@ pub mod audit_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SignOffReviewSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.AuditService/LogReadersReport" => {
+                    #[allow(non_camel_case_types)]
+                    struct LogReadersReportSvc<T: AuditService>(pub Arc<T>);
+                    impl<
+                        T: AuditService,
+                    > tonic::server::UnaryService<super::LogReadersReportRequest>
+                    for LogReadersReportSvc<T> {
+                        type Response = super::LogReadersReportResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::LogReadersReportRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as AuditService>::log_readers_report(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = LogReadersReportSvc(inner);
                         let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -7801,7 +7919,8 @@ pub struct Background {
 pub struct BackgroundItem {
     #[prost(string, tag = "1")]
     pub record: ::prost::alloc::string::String,
-    /// new_evidence, evidence, open_question, concern, opinion, reply, delisting_request or refused_request.
+    /// new_evidence, evidence, open_question, concern, earlier_support, opinion, reply, delisting_request or
+    /// refused_request.
     /// Evidence is new if it came after the last decision on the case or, before the first, if it is not the proposer's.
     #[prost(string, tag = "2")]
     pub kind: ::prost::alloc::string::String,
@@ -19061,6 +19180,9 @@ pub struct PlannedErasure {
     /// It has an obstacle, or a party keeps it.
     #[prost(bool, tag = "5")]
     pub is_stopped: bool,
+    /// Why it is stopped: changed, in_use, kept or in_dossier.
+    #[prost(string, tag = "6")]
+    pub stop: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct EraseRecordRequest {
@@ -20062,6 +20184,12 @@ pub struct SimulatedChange {
     pub after: ::prost::alloc::string::String,
     #[prost(string, repeated, tag = "5")]
     pub because: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// From when it holds. `before` is what the policy in force gives at that time.
+    #[prost(message, optional, tag = "6")]
+    pub from: ::core::option::Option<EffectiveTime>,
+    /// Only from PreviewPolicies: the partners for which this change is the same. `because` is then that of the first.
+    #[prost(string, repeated, tag = "7")]
+    pub parties: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ApplyPolicyRequest {
@@ -20092,6 +20220,12 @@ pub struct PreviewPoliciesResponse {
     /// As in SimulatePolicyResponse, for all partners together.
     #[prost(message, repeated, tag = "2")]
     pub cautions: ::prost::alloc::vec::Vec<Caution>,
+    /// The first changes to records that the caller is cleared for.
+    #[prost(message, repeated, tag = "3")]
+    pub changes: ::prost::alloc::vec::Vec<SimulatedChange>,
+    /// How many further changes there are, counted for each partner.
+    #[prost(uint64, tag = "4")]
+    pub unnamed: u64,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct PolicyPreview {
@@ -22285,7 +22419,7 @@ pub struct RecallParty {
     /// destroyed, retained, cannot_comply, told (its node knows and has not answered), not_reached_yet or unreachable.
     #[prost(string, tag = "2")]
     pub standing: ::prost::alloc::string::String,
-    /// Why it was not deleted.
+    /// Why it was not deleted. Empty once the record is erased, because it may name the person.
     #[prost(string, tag = "3")]
     pub because: ::prost::alloc::string::String,
     /// For how many days after the answer its backups still have the record.
@@ -22434,6 +22568,9 @@ pub struct AnswerCannotComplyRequest {
     /// The same request with the same id makes one approval. At most 64 characters.
     #[prost(string, tag = "3")]
     pub request_id: ::prost::alloc::string::String,
+    /// Replaces that answer by `destroyed`, because the copies that remained are gone. `because` is then empty.
+    #[prost(bool, tag = "4")]
+    pub is_destroyed: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListLostRecordsRequest {
@@ -22699,7 +22836,7 @@ pub mod recall_service_client {
                 .insert(GrpcMethod::new("comity.v1.RecallService", "HoldCopy"));
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
-        /// Asks to answer a recall: this member cannot comply. Waits for another person.
+        /// Asks to answer a recall: this member cannot comply, or has destroyed what remained. Waits for another person.
         pub async fn answer_cannot_comply(
             &mut self,
             request: impl tonic::IntoRequest<super::AnswerCannotComplyRequest>,
@@ -22857,7 +22994,7 @@ pub mod recall_service_server {
             &self,
             request: tonic::Request<super::HoldCopyRequest>,
         ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status>;
-        /// Asks to answer a recall: this member cannot comply. Waits for another person.
+        /// Asks to answer a recall: this member cannot comply, or has destroyed what remained. Waits for another person.
         async fn answer_cannot_comply(
             &self,
             request: tonic::Request<super::AnswerCannotComplyRequest>,

@@ -64,14 +64,15 @@ fn counted(records: &[AccessRecord]) -> BTreeMap<String, u64> {
                 add("dossiers written".to_owned());
                 views.for_each(|view| add(format!("dossiers {view}")));
             }
+            // There is one recall, and whoever gets it destroys its copy.
             (_, "RecallService/StartRecall") => add("recalls_made requested".to_owned()),
-            (_, "PeerService/FetchRecalls" | "PeerService/AnswerRecall")
-                if record.touched.iter().all(|it| it.resource != "callers") =>
-            {
-                views.for_each(|view| add(format!("recalls_made {view}")));
+            (_, "PeerService/AnswerRecall") => {
+                ["recall", "destroyed"].into_iter().for_each(|kind| add(format!("recalls_made {kind}")));
             }
             (_, "AuditService/ExportAccessLog") => add("exports log_exports".to_owned()),
-            (_, "recall") => views.for_each(|view| add(format!("recalls_received {view}"))),
+            (_, "recall") => {
+                views.for_each(|view| add(format!("recalls_received {}", view.replace("deleted", "recall"))))
+            }
             (_, "ApprovalService/DecideApproval") if record.touched.iter().any(is_policy_or_table) => {
                 add(format!("changes {action}"));
                 views.filter(|view| *view == "clearance_raised").for_each(|view| add(format!("changes {view}")));
@@ -111,7 +112,7 @@ async fn a_report_has_the_counts_of_the_bundle_and_the_next_one_begins_at_its_si
     wait_until("the answer to the recall", async || answered().await.then_some(())).await;
     let mut first = Value::Null;
     for (member, expected) in [
-        ("DE", &["recalls_received deleted", "recalls_received destroyed"][..]),
+        ("DE", &["recalls_received recall", "recalls_received destroyed"][..]),
         ("FR", &["sent read", "sent public_part", "dossiers read", "recalls_made recall", "refusals ROLE_NOT_ALLOWED"]),
     ] {
         first = report(&setup, member, &file, &[]).await;

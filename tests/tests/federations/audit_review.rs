@@ -87,7 +87,7 @@ async fn who_saw_names_party_person_version_and_policy_and_each_search_is_record
     assert!(texts(&there["people"], "who")[0].ends_with("/operator/desk-1"), "{there}");
     assert!(!there.to_string().contains("\"reads\""), "France's policy is no business of Germany's: {there}");
     let unknown = "FR-P-0000000000000000";
-    setup.refused(Exit::NotFound, "FR", Auditor, &["audit", "who-saw", unknown], &["show no access to it"]).await;
+    setup.refused(Exit::NotFound, "FR", Auditor, &["audit", "who-saw", unknown], &["the log does not know this"]).await;
 
     let did = setup.ok("FR", Auditor, &["audit", "person", "operator/desk-1"]).await;
     assert!(texts(&did["accesses"], "resource").contains(&record.as_str()), "{did}");

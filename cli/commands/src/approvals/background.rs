@@ -53,6 +53,7 @@ const fn label(kind: BackgroundKind) -> &'static str {
         BackgroundKind::Evidence => "evidence",
         BackgroundKind::OpenQuestion => "OPEN question",
         BackgroundKind::Concern => "CONCERN",
+        BackgroundKind::EarlierSupport => "on an EARLIER text",
         BackgroundKind::Opinion => "opinion",
         BackgroundKind::Reply => "reply",
         BackgroundKind::DelistingRequest => "request",

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use clap::Args;
 use comity_client::answer::{Standing, StandingFilter, StandingRow};
 use comity_core::list::CaseId;
-use comity_core::list::standing::Step;
+use comity_core::list::standing::{Stage, Step};
 use comity_core::text::csv;
 use comity_core::{MemberId, RecordId};
 use comity_offline::failure::Failure;
@@ -101,7 +101,13 @@ fn states(counts: &BTreeMap<MemberId, usize>) -> String {
 fn cells(row: &StandingRow, states: &[MemberId]) -> Vec<String> {
     let amends = row.entry.as_ref().filter(|_| row.is_amendment).map(|entry| format!(" (amends {entry})"));
     let subject = one_line(&row.subject) + &amends.unwrap_or_default();
-    let steps = states.iter().map(|state| step(row.step(*state)));
+    let steps = states.iter().map(|state| match row.step(*state) {
+        // A ballot asks every state, also one that was not consulted.
+        Step::NotAsked | Step::Asked | Step::NotKnown if row.stage == Stage::Tabled && row.awaited.contains(state) => {
+            "no vote yet".to_owned()
+        }
+        other => step(other),
+    });
     [subject, row.id(), row.stage.as_str().replace('_', " ")].into_iter().chain(steps).collect()
 }
 

@@ -3,8 +3,9 @@
 use std::ops::ControlFlow;
 use std::path::PathBuf;
 
+use comity_client::accesses::{self, NotRead, UnfinishedCalls};
 pub(super) use comity_client::accesses::{Access, Occurrences, Tally};
-use comity_client::accesses::{NotRead, UnfinishedCalls};
+use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 
 use super::filter::Filter;
@@ -48,11 +49,30 @@ async fn look_for_ends(
     if !files.is_empty() {
         return look_for_ends_in_files(files, unfinished);
     }
-    unfinished.look_for_ends(&session.node().await?).await.map_err(|error| match error {
+    unfinished.look_for_ends(&session.node().await?).await.map_err(not_read)
+}
+
+pub(super) fn not_read(error: NotRead) -> Failure {
+    match error {
         NotRead::Call(error) => CallContext::about("access log", "comity node status").refused(error),
         NotRead::Invalid(error) => invalid(error),
         NotRead::Truncated => Failure::error(error).next("comity node status"),
-    })
+    }
+}
+
+/// Whether the node's log never had the person or the id of a filter that has found nothing.
+pub(super) async fn is_unknown(session: &mut Session<'_>, filter: &Filter) -> Result<bool, Failure> {
+    if !filter.time.files.is_empty() {
+        return Ok(false);
+    }
+    let node = session.node().await?;
+    accesses::is_unknown(&node, &filter.at(&node)?).await.map_err(|error| not_read(error.into()))
+}
+
+/// The failure for a person or an id that the log never had.
+pub(super) fn unknown(what: &str) -> Failure {
+    Failure::new(Exit::NotFound, format!("the log does not know this: {what}"))
+        .next("check the spelling; comity audit summary --by person and --by record list what it knows")
 }
 
 /// The number of accesses and the times of the first and the last, as three cells of a table.

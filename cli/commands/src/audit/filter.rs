@@ -215,12 +215,14 @@ impl OutcomeFilter {
 
 impl Filter {
     /// What to say if nothing was found. It names a filter that is probably a mistake.
-    pub(super) fn why_empty(&self) -> String {
+    pub(super) fn why_empty(&self, is_unknown: bool) -> String {
         let times = self.time.since.zip(self.time.until);
         if let Some(ResourceId::Word(word)) = &self.record {
             format!(
                 "`{word}` is not an id, so this does not show that nobody looked. The log has no names or titles: search for an id such as FR-P-8K3M9QXT2V4N6R7W, CW-2026-0001 or un-sc:QDi.399"
             )
+        } else if is_unknown {
+            "the log does not know this person or id, so this does not show that nobody looked".to_owned()
         } else if times.is_some_and(|(since, until)| since.0 > until.0) {
             "--since is after --until, so no time was searched".to_owned()
         } else if self.action.is_some() {
@@ -272,7 +274,7 @@ mod tests {
 
     #[test]
     fn a_search_for_a_name_does_not_say_that_nothing_matches() {
-        let message = |typed: &str| Filter { record: typed.parse().ok(), ..Filter::default() }.why_empty();
+        let message = |typed: &str| Filter { record: typed.parse().ok(), ..Filter::default() }.why_empty(false);
         assert!(message("Mira Orlante").starts_with("`Mira Orlante` is not an id"));
         assert_eq!(message("cw-2026-1"), "nothing in the log matches");
     }

@@ -11,6 +11,7 @@ use comity_offline::output::Format;
 use comity_offline::page::{log_table, one_line};
 use serde::Serialize;
 
+use super::access::is_unknown;
 use super::filter::Filter;
 use super::parts;
 use super::unsearched::{note_archived, note_loss};
@@ -65,7 +66,8 @@ pub(crate) async fn run(session: &mut Session<'_>, options: LogOptions) -> Resul
     let view = RecordsView { records };
     session.output.show(&view, |style| log_table(style, &HEADINGS, view.records.iter().map(cells).collect()))?;
     if view.records.is_empty() {
-        session.output.note(&options.filter.why_empty());
+        let is_unknown = is_unknown(session, &options.filter).await?;
+        session.output.note(&options.filter.why_empty(is_unknown));
     }
     if more {
         session.output.note(&format!(

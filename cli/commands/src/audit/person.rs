@@ -8,7 +8,7 @@ use comity_offline::failure::Failure;
 use comity_offline::page::Style;
 use serde::Serialize;
 
-use super::access::{Access, Occurrences, Tally, cells, each};
+use super::access::{Access, Occurrences, Tally, cells, each, is_unknown, unknown};
 use super::filter::{Filter, Period, Person};
 use super::sections::Sections;
 use crate::connection::session::Session;
@@ -20,6 +20,9 @@ pub(super) async fn run(session: &mut Session<'_>, person: Person, time: Period)
     let filter = Filter { person: Some(person), time, ..Filter::default() };
     let mut did = Activity::default();
     each(session, &filter, |access| did.take(access)).await?;
+    if did.by_kind.is_empty() && is_unknown(session, &filter).await? {
+        return Err(unknown(&id.to_string()));
+    }
     let view = did.view(id.to_string());
     session.output.show(&view, |style| view.page(style))?;
     let left_out = did.by_kind.left_out() + did.by_address.left_out();
@@ -152,7 +155,7 @@ impl ActivityView {
         page.table("From where", headings, self.addresses.iter().map(address).collect());
         if self.accesses.is_empty() {
             page.line("");
-            page.line("Nothing: this node's log has no access by this person or node.");
+            page.line("Nothing: what was searched has no access by this person or node.");
         }
         page.finish()
     }

@@ -159,9 +159,11 @@ fn page(report: &Report, style: &Style) -> String {
         (Section::Exports, &["WHO"]),
     ] {
         let (kinds, rows) = report.grid(section);
-        let kinds = Vec::from_iter(
-            kinds.iter().map(|kind| if *kind == "recall" { "NOTICES".into() } else { kind.to_uppercase() }),
-        );
+        let kinds = Vec::from_iter(kinds.iter().map(|kind| match *kind {
+            "requested" => "RECORDS".into(),
+            "recall" => "RECALLS".into(),
+            kind => kind.to_uppercase(),
+        }));
         let row = |row: Vec<FigureCount>| {
             let subject = |name: &str| if section == Section::Exports { who(name, "this node") } else { name.into() };
             let names = row.iter().take(1).flat_map(|it| [subject(&it.figure.subject), it.figure.object.clone()]);

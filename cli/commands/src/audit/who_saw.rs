@@ -1,27 +1,30 @@
 //! `comity audit who-saw`: everybody who saw a record, as far as this node's log knows.
 
+use std::collections::BTreeMap;
+use std::path::PathBuf;
 use std::str::FromStr;
 
 use comity_client::accesses::{Part, Touch, WatchedResource};
-use comity_core::RecordId;
-use comity_core::counted;
+use comity_client::readers::Receivers;
 use comity_core::messages::reason::Reason;
+use comity_core::sharing::recall::Answer;
+use comity_core::{MemberId, RecordId, counted};
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
 use comity_offline::page::Style;
 use serde::Serialize;
 
-use super::access::{Access, Occurrences, Tally, UNFINISHED, cells, each};
+use super::access::{Access, Occurrences, Tally, UNFINISHED, cells, each, is_unknown, not_read, unknown};
 use super::filter::{Filter, Period};
+use super::partner_readers::{self, PartnerReaders};
 use super::sections::Sections;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 use crate::connection::wire;
 use crate::input::typed;
 
-/// A note that is added to every result.
-const NOT_SHOWN: &str =
-    "Not shown: who saw a copy at the node of a party that has it. Each party's own log knows that.";
+/// What every result lacks, for those who read its JSON.
+const NOT_SHOWN: &str = "Not shown: who saw a copy at the node of a party that has not reported its readers.";
 
 const NOT_OF_CASE: &str = "left out: who read its evidence, opinions on it, drafts that were never tabled, and earlier \
     proposals on its subject. Ask for each by its id, which an operator finds with comity personal-data search";
@@ -43,7 +46,12 @@ impl FromStr for RecordOrBallot {
     }
 }
 
-pub(super) async fn run(session: &mut Session<'_>, record: RecordOrBallot, time: Period) -> Result<(), Failure> {
+pub(super) async fn run(
+    session: &mut Session<'_>,
+    record: RecordOrBallot,
+    time: Period,
+    reports: &[PathBuf],
+) -> Result<(), Failure> {
     let RecordOrBallot(record) = record;
     let is_bounded = time.since.is_some() || time.until.is_some() || !time.files.is_empty();
     let watched = WatchedResource::get(&session.node().await?, &record).await;
@@ -63,17 +71,28 @@ pub(super) async fn run(session: &mut Session<'_>, record: RecordOrBallot, time:
             .output
             .note("if it is about another record, ask for that, too: its readers may have seen parts of this");
     }
+    let reports = partner_readers::verified(session, watched.ids.first().unwrap_or(&record), reports).await?;
     let mut seen = WhoSaw { watched: watched.clone(), rows: Tally::default() };
+    let mut is_known = false;
     for id in &watched.ids {
         let filter = Filter { record: id.parse().ok(), time: time.clone(), ..Filter::default() };
         each(session, &filter, |access| seen.take(id, access)).await?;
+        is_known = is_known || !seen.rows.is_empty() || !is_unknown(session, &filter).await?;
+    }
+    if !is_known {
+        return Err(unknown(&record));
     }
     if seen.rows.is_empty() && !is_bounded {
         let message = format!("record {record}: the leaves at the node show no access to it, and no attempt");
         return Err(Failure::new(Exit::NotFound, message)
             .next("comity audit segments; archives that are not at the node are searched with --in FILE"));
     }
-    let view = seen.view();
+    let mut view = seen.view();
+    if is_bounded {
+        let receivers = Receivers::of_all(&session.node().await?, &watched).await.map_err(not_read)?;
+        view.partner_readers.extend(receivers.into_iter().map(|party| (party, None)));
+    }
+    view.partner_readers.extend(reports.into_iter().map(|(party, reports)| (party, Some(reports))));
     session.output.show(&view, |style| view.page(style))?;
     if seen.rows.left_out() > 0 {
         session.output.note(&format!(
@@ -115,9 +134,23 @@ impl WhoSaw {
             other: of(Part::Other),
             refused: of(Part::Refused),
             unfinished: of(Part::Unfinished),
+            copies_remain: self.parties_with_copies_after_recall(),
+            partner_readers: self.rows.rows().filter_map(|(touch, _)| Some((receiver(touch)?, None))).collect(),
             not_shown: NOT_SHOWN,
         }
     }
+
+    fn parties_with_copies_after_recall(&self) -> Vec<MemberId> {
+        let answers = self.rows.rows().filter_map(|(it, seen)| Some((seen.last_leaf, it.party?, it.recall_answer()?)));
+        let mut answers: Vec<_> = answers.collect();
+        answers.sort_by_key(|(leaf, ..)| *leaf);
+        let last: BTreeMap<MemberId, Answer> = answers.into_iter().map(|(_, party, answer)| (party, answer)).collect();
+        last.into_iter().filter(|(_, answer)| *answer != Answer::Destroyed).map(|(party, _)| party).collect()
+    }
+}
+
+fn receiver(touch: &Touch) -> Option<MemberId> {
+    touch.party.filter(|_| touch.part == Part::Sent)
 }
 
 #[derive(Debug, Serialize)]
@@ -133,6 +166,9 @@ struct WhoSawView {
     refused: Vec<Row>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     unfinished: Vec<Row>,
+    /// The parties whose last answer to its recall is not `destroyed`.
+    copies_remain: Vec<MemberId>,
+    partner_readers: PartnerReaders,
     not_shown: &'static str,
 }
 
@@ -224,6 +260,9 @@ impl WhoSawView {
             &self.taken_back,
             taken_back,
         );
+        for party in &self.copies_remain {
+            page.line(&format!("  {party} has answered the recall: a copy remains"));
+        }
         let person = |row: &Row| {
             let [times, first, last] = cells(&row.seen);
             [row.who(), row.action.clone(), or_dash(&row.view), row.version(), row.policies(), times, first, last]
@@ -258,8 +297,7 @@ impl WhoSawView {
             [row.who(), row.action.clone(), times, first, last]
         };
         table(&mut page, UNFINISHED, ["WHO", "ACTION", "TIMES", "FIRST", "LAST"], &self.unfinished, unfinished);
-        page.line("");
-        page.line(self.not_shown);
+        partner_readers::show(&mut page, &self.partner_readers);
         page.finish()
     }
 }
@@ -367,6 +405,6 @@ mod tests {
         assert_eq!(view.people[0].version, "00000000000000000000000000000001", "named once, with its version");
         let page = view.page(&Style { colour: false, is_terminal: false });
         assert!(page.contains("DE     read") && page.contains("FR operator/desk-1"), "{page}");
-        assert!(page.contains(NOT_SHOWN), "{page}");
+        assert!(page.contains("Readers at DE: not reported"), "{page}");
     }
 }

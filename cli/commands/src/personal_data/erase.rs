@@ -175,7 +175,10 @@ fn page_of_many(style: &Style, preview: &ErasuresPreview) -> String {
 }
 
 fn fate_of(planned: &PlannedErasure) -> String {
-    erasure_residue::fate(&planned.parties, &planned.authorities, planned.is_stopped)
+    match planned.is_stopped {
+        true => erasure_residue::stop(planned.stop),
+        false => erasure_residue::conditions(&planned.parties, &planned.authorities),
+    }
 }
 
 fn page(style: &Style, preview: &ErasurePreview) -> String {

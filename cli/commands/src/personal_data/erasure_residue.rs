@@ -2,7 +2,7 @@
 
 use comity_client::Coded;
 use comity_core::MemberId;
-use comity_core::personal_data::erasure::ErasureResidue;
+use comity_core::personal_data::erasure::{ErasureResidue, ErasureStop};
 
 const USUAL: &str =
     "backups, exports, other records with the name, and traces such as its id; see docs/personal-data.md";
@@ -18,14 +18,25 @@ pub(crate) fn coded_line(remainder: &Coded<ErasureResidue>) -> Option<String> {
     remainder.code.as_ref().map_or_else(|| Some(remainder.english.clone()), line)
 }
 
-/// What becomes of one of several records that are erased together.
-pub(crate) fn fate(parties: &[MemberId], authorities: &[impl ToString], is_stopped: bool) -> String {
+/// Why one of several records that are erased together is not erased.
+pub(crate) fn stop(stop: Option<ErasureStop>) -> String {
+    let text = match stop {
+        Some(ErasureStop::Changed) => "NOT erased: it was edited after the request",
+        Some(ErasureStop::InUse) => "NOT erased: it is still in use",
+        Some(ErasureStop::Kept) => "NOT erased: a partner has answered that a copy remains",
+        Some(ErasureStop::InDossier) => "NOT erased: it is in a dossier that the author is not cleared for",
+        None => "NOT erased",
+    };
+    text.to_owned()
+}
+
+/// When one of several records that are erased together is erased.
+pub(crate) fn conditions(parties: &[MemberId], authorities: &[impl ToString]) -> String {
     let parties = (!parties.is_empty())
         .then(|| format!("it is destroyed by {}", comity_offline::member_codes::joined(parties, ", ")));
     let authorities = authorities.iter().map(|authority| format!("you have told {}", authority.to_string()));
     let conditions = Vec::from_iter(parties.into_iter().chain(authorities));
     match conditions.as_slice() {
-        _ if is_stopped => "NOT erased: it has changed or has an obstacle, or a partner keeps it".to_owned(),
         [] => "erased at once".to_owned(),
         _ => format!("recalled, and erased once {}", conditions.join(" and ")),
     }

@@ -1,14 +1,17 @@
-//! Shows what one policy replaces and changes for each of several partners.
+//! Shows what a policy replaces and changes.
 
 use std::collections::BTreeMap;
 
+use comity_client::answer::SimulatedChange;
+use comity_core::sharing::effective_time::EffectiveTime;
 use comity_core::sharing::policy_preview::{GainedRecords, PolicyPreview};
 use comity_core::sharing::release::ReleaseLevel;
 use comity_core::{MemberId, RecordId, counted};
-use comity_offline::member_codes::joined;
-use comity_offline::page::Page;
+use comity_offline::member_codes::{banner_in_cell, joined};
+use comity_offline::page::{Page, Style, table};
 
 use crate::connection::wire;
+use crate::input::time_argument;
 
 /// Partners for which the same happens share a line, and those that lose something come first. Adds nothing if there are none.
 pub(crate) fn show(page: &mut Page, previews: &[PolicyPreview]) {
@@ -30,6 +33,35 @@ pub(crate) fn show(page: &mut Page, previews: &[PolicyPreview]) {
         page.prose(&format!("{}: {change}", parties.join(", ")));
     }
     page.prose("Records above your clearance are not counted.");
+}
+
+/// The table of the records whose access changes, after an empty line. Empty if there are none.
+pub(crate) fn changes(style: &Style, changes: &[SimulatedChange], unnamed: u64) -> String {
+    let Some(first) = changes.first() else { return String::new() };
+    let last_column = if first.parties.is_empty() { "REASON" } else { "PARTNERS" };
+    let rows = changes.iter().map(|change| {
+        vec![
+            change.record.to_string(),
+            banner_in_cell(&change.banner),
+            change.from.map_or_else(|| "-".to_owned(), effective_time),
+            change.before.to_string(),
+            change.after.to_string(),
+            if change.parties.is_empty() { change.because.join(", ") } else { joined(&change.parties, ", ") },
+        ]
+    });
+    let table = table(style, &["RECORD", "MARKING", "FROM", "OLD POLICY", "NEW POLICY", last_column], rows.collect());
+    match unnamed {
+        0 => format!("\n{table}"),
+        more => format!("\n{}\ncounted and not named here: {}", table.trim_end(), counted(more, "change")),
+    }
+}
+
+pub(crate) fn effective_time(from: EffectiveTime) -> String {
+    match from {
+        EffectiveTime::Now => "the approval".to_owned(),
+        EffectiveTime::At(at) => time_argument::local(Some(at.to_jiff())),
+        EffectiveTime::OnReadmission => "its readmission".to_owned(),
+    }
 }
 
 /// Records that the same partners gain are listed together.
@@ -78,7 +110,6 @@ fn in_words(preview: &PolicyPreview) -> String {
 #[cfg(test)]
 mod tests {
     use comity_core::values::canonical::Hex32;
-    use comity_offline::page::Style;
 
     use super::*;
 

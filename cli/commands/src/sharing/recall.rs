@@ -110,9 +110,14 @@ pub(crate) enum RecallCommand {
     CannotComply {
         /// The recall that this member received
         recall: RecordId,
-        /// The reason, which is sent to the record's originator
+        /// The reason, which is sent to the record's originator; its node keeps it only until it erases the record
         #[arg(long, alias = "because", value_name = "TEXT")]
         reason: String,
+    },
+    /// Answer that what remained after `cannot-comply` is now destroyed; another person must approve
+    Destroyed {
+        /// The recall that this member received
+        recall: RecordId,
     },
 }
 
@@ -169,6 +174,11 @@ pub(crate) async fn run(command: RecallCommand, session: &mut Session<'_>) -> Re
             let asked = CallContext::about(format!("recall {recall}"), "comity recall list");
             ReceivedRecall::cannot_comply(&node, recall, reason).await.map_err(|error| asked.refused(error))?
         }
+        RecallCommand::Destroyed { recall } => {
+            let node = session.node().await?;
+            let asked = CallContext::about(format!("recall {recall}"), "comity recall list");
+            ReceivedRecall::destroyed(&node, recall).await.map_err(|error| asked.refused(error))?
+        }
     };
     let node = session.node().await?;
     approve::report_pending(session, &node, approval, |_| false).await
@@ -197,7 +207,8 @@ fn page(style: &Style, recall: &Recall) -> String {
         let backups = if has_backups { format!("{} d", party.backup_days) } else { String::new() };
         let answered = time_argument::local(party.answer_time);
         let state = state_in_words(party.state).to_owned();
-        [party.party.to_string(), state, answered, backups, party.reason.clone()].map(or_dash).to_vec()
+        let reason = if party.is_reason_erased() { "(not kept, because the record is erased)" } else { &party.reason };
+        [party.party.to_string(), state, answered, backups, reason.to_owned()].map(or_dash).to_vec()
     });
     text.push('\n');
     text.push_str(&table(style, &["PARTY", "ANSWER", "WHEN", "IN BACKUPS", "REASON"], rows.collect()));

@@ -125,6 +125,7 @@ pub(crate) fn approval(view: ApprovalView, whole: bool, scope: &AccessScope) -> 
         outcome,
         outcome_code: outcome_code.map(raw_code),
         obstacles: Vec::new(),
+        erasure_stops: Vec::new(),
         supplies: Vec::new(),
         details: if whole { canonical::to_vec(&view.action) } else { Vec::new() },
         to_sign,

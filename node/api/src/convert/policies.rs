@@ -1,7 +1,8 @@
 //! The results of testing, explaining and simulating policies.
 
-use comity_app::Simulation;
+use comity_app::{PoliciesPreview, SimulatedRecord, Simulation};
 use comity_core::members::party_group::PartyGroup;
+use comity_core::sharing::effective_time::EffectiveTime;
 use comity_core::sharing::policy_preview::PolicyPreview;
 use comity_policy::{CaseOutcome, Explanation, PolicyState};
 use comity_proto::v1;
@@ -71,7 +72,20 @@ pub(crate) fn party_group(group: PartyGroup) -> v1::PartyGroup {
     }
 }
 
-pub(crate) fn policy_preview(preview: PolicyPreview) -> v1::PolicyPreview {
+pub(crate) fn policies_preview(preview: PoliciesPreview) -> v1::PreviewPoliciesResponse {
+    let changes = preview.changes.into_iter().map(|(change, parties)| v1::SimulatedChange {
+        parties: parties.iter().map(ToString::to_string).collect(),
+        ..simulated_change(change)
+    });
+    v1::PreviewPoliciesResponse {
+        previews: preview.previews.into_iter().map(policy_preview).collect(),
+        cautions: cautions(preview.cautions),
+        changes: changes.collect(),
+        unnamed: preview.unnamed,
+    }
+}
+
+fn policy_preview(preview: PolicyPreview) -> v1::PolicyPreview {
     v1::PolicyPreview {
         party: preview.party.to_string(),
         replaces: preview.replaces,
@@ -82,14 +96,28 @@ pub(crate) fn policy_preview(preview: PolicyPreview) -> v1::PolicyPreview {
     }
 }
 
-pub(crate) fn simulation(simulation: Simulation) -> v1::SimulatePolicyResponse {
-    let changes = simulation.changes.into_iter().map(|change| v1::SimulatedChange {
+pub(crate) fn effective_time(from: EffectiveTime) -> v1::EffectiveTime {
+    match from {
+        EffectiveTime::Now => v1::EffectiveTime::default(),
+        EffectiveTime::At(at) => v1::EffectiveTime { time: time(at), is_on_readmission: false },
+        EffectiveTime::OnReadmission => v1::EffectiveTime { time: None, is_on_readmission: true },
+    }
+}
+
+fn simulated_change(change: SimulatedRecord) -> v1::SimulatedChange {
+    v1::SimulatedChange {
         record: change.record.to_string(),
         banner: change.banner,
         before: CaseOutcome::word(change.before).to_owned(),
         after: CaseOutcome::word(change.after).to_owned(),
         because: change.because,
-    });
+        from: Some(effective_time(change.from)),
+        parties: Vec::new(),
+    }
+}
+
+pub(crate) fn simulation(simulation: Simulation) -> v1::SimulatePolicyResponse {
+    let changes = simulation.changes.into_iter().map(simulated_change);
     v1::SimulatePolicyResponse {
         problems: Vec::new(),
         considered: simulation.considered,

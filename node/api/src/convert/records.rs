@@ -150,6 +150,7 @@ pub(crate) fn message(shown: ShownRecord, conversation: &Conversation, scope: &A
     v1::Record {
         deliveries: deliveries.collect(),
         is_open_question: conversation.open_questions.contains(&shown.id),
+        is_earlier_support: conversation.earlier_support.contains(&shown.id),
         ..record(shown, scope)
     }
 }

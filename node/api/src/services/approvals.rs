@@ -42,7 +42,7 @@ fn listed_already(ListedAlready { id, is_entry, name }: ListedAlready) -> v1::Li
 
 fn obstacles(reached: ReleasePreview) -> v1::ApprovalObstacles {
     let codes = reached.missing_codes.into_iter().map(convert::raw_code).collect();
-    v1::ApprovalObstacles { codes, widens: reached.widens }
+    v1::ApprovalObstacles { codes, widens: reached.widens, from: reached.from.map(convert::effective_time) }
 }
 
 /// Records who is about to decide, with which key, and on what. Taking back "all" can need several leaves.
@@ -168,6 +168,8 @@ impl v1::approval_service_server::ApprovalService for Approvals {
         (warnings.superseded, warnings.gone) = (is_superseded, gone.iter().map(ToString::to_string).collect());
         answer.details = canonical::to_vec(&details);
         answer.supplies = details.supplies.to_bytes();
+        let stops = details.erasures.iter().map(|planned| planned.stop.map(|stop| stop.to_string()));
+        answer.erasure_stops = stops.map(Option::unwrap_or_default).collect();
         answer.obstacles = details.reaches.into_iter().map(obstacles).collect();
         Ok(Response::new(answer))
     }

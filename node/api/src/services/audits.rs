@@ -5,11 +5,11 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use comity_app::{AccessExport, AccessWatch, LOG_RESOURCE, LogCheck, LogReader, Node, ReadLeaf, WatchRange};
-use comity_core::audit::access::review::{REVIEW, Review, SignOff};
+use comity_core::audit::access::review::{REPORT_PREFIX, REVIEW, Review, SignOff};
 use comity_core::audit::access::{AccessedResource, Outcome};
 use comity_core::list::{CaseId, EntryId};
 use comity_core::values::canonical::Hex32;
-use comity_core::{Cause, FieldProblem, MemberId, Role, SpiffeId};
+use comity_core::{Cause, FieldProblem, MemberId, RecordId, Role, SpiffeId};
 use comity_proto::v1;
 use comity_store::audit::access_log::{AccessFilter, ActionFilter};
 use comity_store::audit::witness::Conflict;
@@ -162,6 +162,23 @@ impl v1::audit_service_server::AuditService for Audits {
             node.access_log.sign_off(&who, connection, review).await.map(sign_off).map_err(status::of)
         };
         call.answer_once(sign).await.map(Response::new)
+    }
+
+    async fn log_readers_report(
+        &self,
+        request: Request<v1::LogReadersReportRequest>,
+    ) -> Result<Response<v1::LogReadersReportResponse>, Status> {
+        let (_, scope) = context(&request)?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
+        let record: RecordId = parse("record", &request.get_ref().record)?;
+        scope.touch(AccessedResource::record(record, None));
+        let sha256: Hex32 = parse("report_sha256", &request.get_ref().report_sha256)?;
+        scope.touch(AccessedResource::resource(format!("{REPORT_PREFIX}{sha256}")));
+        let log = move |node: Arc<Node>, _| async move {
+            let leaf = node.access_log.log_readers_report(record, sha256).await.map_err(status::of)?;
+            Ok(v1::LogReadersReportResponse { leaf })
+        };
+        call.answer_once(log).await.map(Response::new)
     }
 
     async fn get_last_sign_off(

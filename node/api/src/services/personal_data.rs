@@ -158,6 +158,7 @@ fn preview_of_many(preview: ErasuresPreview) -> v1::PreviewErasureResponse {
         parties: planned.parties.iter().map(ToString::to_string).collect(),
         authorities: planned.authorities.iter().map(ToString::to_string).collect(),
         is_stopped: planned.is_stopped,
+        stop: planned.stop.map(|stop| stop.to_string()).unwrap_or_default(),
     });
     v1::PreviewErasureResponse {
         records: records.collect(),

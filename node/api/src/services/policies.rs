@@ -152,13 +152,10 @@ impl v1::policy_service_server::PolicyService for Policies {
         let (caller, scope) = context(&request)?;
         let request = request.into_inner();
         let named: Vec<PartyOrGroup> = parse_all("parties", &request.parties)?;
-        let (previews, cautions) =
+        let preview =
             self.node.policies.preview_policies(&caller.peer.id, &named, request.text).await.map_err(status::of)?;
-        scope.touch_all(previews.iter().map(|preview| AccessedResource::resource(format!("policy/{}", preview.party))));
-        Ok(Response::new(v1::PreviewPoliciesResponse {
-            previews: previews.into_iter().map(convert::policy_preview).collect(),
-            cautions: convert::cautions(cautions),
-        }))
+        scope.touch_all(preview.previews.iter().map(|it| AccessedResource::resource(format!("policy/{}", it.party))));
+        Ok(Response::new(convert::policies_preview(preview)))
     }
 
     async fn apply_policies(

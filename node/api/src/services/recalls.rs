@@ -199,8 +199,12 @@ impl v1::recall_service_server::RecallService for Recalls {
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let request = request.into_inner();
         let recall = record_id("recall", &request.recall, &scope)?;
+        if request.is_destroyed && !request.because.is_empty() {
+            return Err(status::field("because", FieldProblem::NotAllowed));
+        }
+        let because = (!request.is_destroyed).then_some(request.because);
         let asked = call
-            .request_once(self.node.recalls.request_cannot_comply_answer(&caller.peer.id, recall, request.because))
+            .request_once(self.node.recalls.request_cannot_comply_answer(&caller.peer.id, recall, because))
             .await
             .map_err(status::of)?;
         Ok(pending(asked, &scope))

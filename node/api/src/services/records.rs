@@ -244,8 +244,11 @@ impl v1::record_service_server::RecordService for Records {
         let cautions = convert::cautions(conditions.into_iter().chain(outdated).chain(of_text));
         let amends = amends.map(|it| it.to_string()).unwrap_or_default();
         let mut grants = Vec::new();
+        let mut has_nothing_to_recall = false;
         if with_grants {
             grants = grants_of(&self.node, &caller.peer.id, id, &scope).await?;
+            has_nothing_to_recall = matches!(view.origin, Origin::Own(_))
+                && self.node.recalls.has_nothing_to_recall(&caller.peer.id, id).await.map_err(status::of)?;
         }
         let cleared = format!("clearance:{}", self.node.policies.cleared_to(&caller.peer.id));
         let first_received = self.node.records.visibility.first_received(&caller.peer.id, id).await;
@@ -255,6 +258,7 @@ impl v1::record_service_server::RecordService for Records {
             amends,
             cautions,
             grants,
+            has_nothing_to_recall,
             ..convert::record_because(view, vec![cleared], &scope)
         }))
     }

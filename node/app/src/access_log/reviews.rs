@@ -1,11 +1,13 @@
-//! Auditors' sign-offs. Each is a leaf, and the store notes the one that reaches furthest, since leaves are archived.
+//! What auditors put into the log: reports of readers, and sign-offs. The store notes the sign-off that reaches
+//! furthest, since leaves are archived.
 
+use comity_core::audit::access::readers::leaf_of_report;
 use comity_core::audit::access::review::{REVIEW, Review, SIGNED_OFF, SignOff};
 use comity_core::audit::access::{AccessRecord, AccessedResource};
 use comity_core::messages::reason::Reason;
-use comity_core::values::canonical;
+use comity_core::values::canonical::{self, Hex32};
 use comity_core::values::quarter::Quarter;
-use comity_core::{FieldProblem, SpiffeId, Timestamp, Violations};
+use comity_core::{FieldProblem, RecordId, SpiffeId, Timestamp, Violations};
 use comity_store::database::metadata::StoreMetadata;
 
 use crate::access_log::AccessLog;
@@ -80,6 +82,19 @@ impl AccessLog {
         Ok(signed)
     }
 
+    /// Writes the leaf for a report of a record's readers, and returns its number.
+    ///
+    /// # Errors
+    /// The record is this member's own, or the log cannot be written.
+    #[boxed]
+    pub async fn log_readers_report(&self, record: RecordId, sha256: Hex32) -> Result<u64, AppError> {
+        if record.originator() == self.members.member() {
+            let problem = FieldProblem::OwnRecord.explained("is this member's own: nobody gets a report on it");
+            return Err(Violations::one("record", problem).into());
+        }
+        Ok(self.stored.append(leaf_of_report(comity_system::now(), sha256)).await.map_err(InternalError::from)?)
+    }
+
     /// The first quarter that has ended and is not signed off. Before any sign-off, the last one that the log has.
     pub(crate) async fn unreviewed_quarter(&self, now: Timestamp) -> Result<Option<Quarter>, AppError> {
         let ended = Quarter::of(now).previous();
@@ -110,8 +125,6 @@ async fn last_in(notes: &StoreMetadata) -> Result<Option<SignOff>, AppError> {
 
 #[cfg(test)]
 mod tests {
-    use comity_core::values::canonical::Hex32;
-
     use super::*;
     use crate::test_node::{TestNode, operator};
 

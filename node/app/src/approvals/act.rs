@@ -1,7 +1,7 @@
 //! Describes an action in separate fields, so that a client can show it in any language.
 
 use comity_core::RecordId;
-use comity_core::approvals::action::{Act, Action};
+use comity_core::approvals::action::{Act, Action, RecallAction};
 use comity_core::list::entry_of_proposal;
 use comity_core::records::document::{Document, Purpose};
 use comity_core::records::proposal::PublicPart;
@@ -46,6 +46,11 @@ impl Approvals {
                 Document::DelistingRefusal(refusal) => self.name_entry(&mut act, refusal.about).await?,
                 _ => {}
             }
+        }
+        // People know the record's id from their printouts, and not that of its recall.
+        if let Action::Recall(RecallAction::CannotComply { recall, .. }) = action {
+            let found = self.store.received_recalls().list(Some(*recall), 1).await.map_err(InternalError::Store)?;
+            act.subject = found.first().map(|found| found.record.to_string()).unwrap_or_default();
         }
         if list.read(|list| is_about_annulled(list, action)) {
             (act.subject, act.title) = (String::new(), None);

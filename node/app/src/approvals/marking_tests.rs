@@ -97,7 +97,8 @@ async fn a_deleted_copy_keeps_its_markings_for_its_recall_and_its_approvals() {
         node.receive(record, None).await;
         node.recalls.answer(de, recall, record, vec![1], None).await.unwrap();
         let answer =
-            ask(&node, node.recalls.request_cannot_comply_answer(&operator(), recall, "Printed".into()).await).await;
+            ask(&node, node.recalls.request_cannot_comply_answer(&operator(), recall, Some("Printed".into())).await)
+                .await;
         for id in [hold, answer] {
             assert_eq!(see(&node, &id).await, [true, all_read, all_read], "{markings:?}");
         }
@@ -106,7 +107,8 @@ async fn a_deleted_copy_keeps_its_markings_for_its_recall_and_its_approvals() {
             assert_eq!(recalls.iter().any(|it| it.recall == recall), hears, "{markings:?}");
             if hears {
                 let own =
-                    ask(&node, node.recalls.request_cannot_comply_answer(reader, recall, "Printed".into()).await).await;
+                    ask(&node, node.recalls.request_cannot_comply_answer(reader, recall, Some("Printed".into())).await)
+                        .await;
                 node.approvals.approval(reader, &own).await.unwrap();
             }
         }

@@ -253,7 +253,8 @@ impl Approvals {
     /// It does not exist, or this person is not cleared for it. Both give the same error.
     #[boxed]
     pub async fn approval(&self, person: &SpiffeId, id: &str) -> Result<ApprovalView, AppError> {
-        let (approval, action, basis) = self.find_visible(person, id).await?;
+        let (mut approval, action, basis) = self.find_visible(person, id).await?;
+        self.recalls.update_outcome_of_erasures(&mut approval).await?;
         self.view(person, approval, action, basis, Depth::Whole).await
     }
 

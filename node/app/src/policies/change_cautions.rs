@@ -4,8 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::approvals::approval::CautionCode;
+use comity_core::sharing::effective_time::EffectiveTime;
 use comity_core::{MemberId, RecordId, Timestamp};
-use comity_policy::EffectiveTime;
 
 /// What the counts of gains and losses do not say.
 #[derive(Debug, Clone, Default)]

@@ -14,10 +14,24 @@ use crate::action::ApprovalRequest;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::policies::Policies;
-use crate::policies::simulation::Simulation;
+use crate::policies::change_cautions::ChangeCautions;
+use crate::policies::simulation::{NAMED_MAX, SimulatedRecord, Simulation};
 
 /// The most gained records that an approver is shown.
 const GAINED_MAX: usize = 1_000;
+
+/// What one policy would replace and change for several partners.
+#[derive(Debug, Clone, Default)]
+pub struct PoliciesPreview {
+    /// One for each partner.
+    pub previews: Vec<PolicyPreview>,
+    /// The first changes, each with the partners for which it is the same.
+    pub changes: Vec<(SimulatedRecord, Vec<MemberId>)>,
+    /// How many further changes there are, counted for each partner.
+    pub unnamed: u64,
+    /// What does not come at once, and the last copies that it ends.
+    pub cautions: Vec<CautionCode>,
+}
 
 impl Policies {
     /// Asks that one text be applied to several partners. Groups are expanded now.
@@ -64,42 +78,49 @@ impl Policies {
         officer: &SpiffeId,
         named: &[PartyOrGroup],
         text: String,
-    ) -> Result<(Vec<PolicyPreview>, Vec<CautionCode>), AppError> {
+    ) -> Result<PoliciesPreview, AppError> {
         let shared = self.shared_policy(self.expand(named).await?, text).await?;
-        let (previews, _) = self.preview_of(officer, &shared).await?;
-        Ok((previews, self.cautions_of_policy(officer, &PolicyAction::Policies(shared)).await?))
+        let mut all = PoliciesPreview::default();
+        let mut cautions = ChangeCautions::default();
+        let mut places = BTreeMap::new();
+        for (preview, simulation) in self.simulate_for_each(officer, &shared).await? {
+            all.unnamed += simulation.unnamed;
+            cautions.add(simulation.cautions);
+            for change in simulation.changes {
+                let key = (change.record, change.before, change.after, change.from);
+                if let Some((_, parties)) = places.get(&key).and_then(|place: &usize| all.changes.get_mut(*place)) {
+                    parties.push(preview.party);
+                } else if all.changes.len() < NAMED_MAX {
+                    places.insert(key, all.changes.len());
+                    all.changes.push((change, vec![preview.party]));
+                } else {
+                    all.unnamed += 1;
+                }
+            }
+            all.previews.push(preview);
+        }
+        Ok(PoliciesPreview { cautions: cautions.into_cautions(), ..all })
     }
 
-    /// Compares the text with each partner's policy in force.
+    /// For an approver: what the text replaces for each partner, and the records that partners gain.
     #[boxed]
     pub(crate) async fn preview_of(
         &self,
         person: &SpiffeId,
         shared: &SharedPolicy,
     ) -> Result<(Vec<PolicyPreview>, Option<GainedRecords>), AppError> {
-        let in_force = self.versions_in_force().await?;
         let mut previews = Vec::with_capacity(shared.replaces.len());
         let mut union = BTreeMap::<_, Vec<MemberId>>::new();
         let mut listed = BTreeSet::new();
-        for &party in shared.replaces.keys() {
-            let current = in_force.get(&party);
-            let is_unchanged = current.is_some_and(|current| current.text == shared.text);
-            // If the party was expelled since the request, that is reported at the approval.
-            let Simulation { gained, lost, changes, .. } =
-                if is_unchanged || self.members.ensure_partner(party, "parties").is_err() {
-                    Simulation::default()
-                } else {
-                    self.simulate_policy(person, party, &shared.text).await?.unwrap_or_default()
-                };
-            for change in changes {
+        for (preview, simulation) in self.simulate_for_each(person, shared).await? {
+            for change in simulation.changes {
                 let Some(sees) = change.after.filter(|_| change.after > change.before) else { continue };
                 if union.len() < GAINED_MAX || union.contains_key(&(change.record, sees)) {
-                    union.entry((change.record, sees)).or_default().push(party);
-                    listed.insert((party, change.record));
+                    union.entry((change.record, sees)).or_default().push(preview.party);
+                    listed.insert((preview.party, change.record));
                 }
             }
-            let (replaces, sha256) = (current.map_or(0, |it| it.ordinal), current.map(|it| it.sha256));
-            previews.push(PolicyPreview { party, replaces, sha256, is_unchanged, gained, lost });
+            previews.push(preview);
         }
         let all: u64 = previews.iter().map(|preview| preview.gained).sum();
         let records = union.into_iter().map(|((record, sees), parties)| GainedRecord { record, sees, parties });
@@ -107,6 +128,31 @@ impl Policies {
             previews,
             (all > 0).then(|| GainedRecords { records: records.collect(), has_more: (listed.len() as u64) < all }),
         ))
+    }
+
+    /// Compares the text with each partner's policy in force.
+    async fn simulate_for_each(
+        &self,
+        person: &SpiffeId,
+        shared: &SharedPolicy,
+    ) -> Result<Vec<(PolicyPreview, Simulation)>, AppError> {
+        let in_force = self.versions_in_force().await?;
+        let mut simulations = Vec::with_capacity(shared.replaces.len());
+        for &party in shared.replaces.keys() {
+            let current = in_force.get(&party);
+            let is_unchanged = current.is_some_and(|current| current.text == shared.text);
+            // If the party was expelled since the request, that is reported at the approval.
+            let simulation = if is_unchanged || self.members.ensure_partner(party, "parties").is_err() {
+                Simulation::default()
+            } else {
+                self.simulate_policy(person, party, &shared.text).await?.unwrap_or_default()
+            };
+            let replaces = current.map_or(0, |it| it.ordinal);
+            let sha256 = current.map(|it| it.sha256);
+            let Simulation { gained, lost, .. } = simulation;
+            simulations.push((PolicyPreview { party, replaces, sha256, is_unchanged, gained, lost }, simulation));
+        }
+        Ok(simulations)
     }
 
     /// The text as each partner's policy.

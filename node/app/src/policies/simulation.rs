@@ -4,13 +4,13 @@
 
 use comity_core::approvals::action::PolicyAction;
 use comity_core::approvals::approval::CautionCode;
+use comity_core::sharing::effective_time::EffectiveTime;
 use comity_core::sharing::obstacle::Obstacle;
 use comity_core::sharing::release::{Party, PartyStatus, ReleaseLevel};
 use comity_core::sharing::release_preview::ReleasePreview;
 use comity_core::{MemberId, RecordId, SpiffeId};
 use comity_policy::{
-    Cap, CaseOutcome, Cases, Change, Comparison, DeliveryInputs, EffectiveTime, InvalidPolicy, PartnerPolicy,
-    Policies as PolicySet,
+    Cap, CaseOutcome, Cases, Change, Comparison, DeliveryInputs, InvalidPolicy, PartnerPolicy, Policies as PolicySet,
 };
 use comity_store::sharing::outbox::DeliveryCandidate;
 
@@ -23,7 +23,7 @@ use crate::policies::deliveries::times_of_change;
 /// How many records are decided in one step.
 const STEP_RECORDS: usize = 1_000;
 /// The most changes that are named; all are counted.
-const NAMED_MAX: usize = 1_000;
+pub(super) const NAMED_MAX: usize = 1_000;
 
 /// What a policy would change for a partner.
 #[derive(Debug, Clone, Default)]
@@ -51,6 +51,8 @@ pub struct SimulatedRecord {
     pub before: Option<ReleaseLevel>,
     /// What it would have.
     pub after: Option<ReleaseLevel>,
+    /// From when that holds.
+    pub from: EffectiveTime,
     /// Which policies would decide.
     pub because: Vec<String>,
 }
@@ -130,7 +132,8 @@ impl Policies {
         let reached = simulation.changes.into_iter().map(|change| {
             let missing = change.after.is_none().then_some(Obstacle::EndedByNewPolicy);
             let widens = Some(change.after > change.before);
-            ReleasePreview { widens, ..ReleasePreview::new(party, change.record, change.after, missing.as_slice()) }
+            let reached = ReleasePreview::new(party, change.record, change.after, missing.as_slice());
+            ReleasePreview { widens, from: Some(change.from), ..reached }
         });
         Ok((reached.collect(), simulation.unnamed))
     }
@@ -210,14 +213,14 @@ impl Policies {
         simulation.considered += 1;
         simulation.gained += u64::from(changes.iter().any(Change::is_gain));
         simulation.lost += u64::from(!changes.iter().all(Change::is_gain));
-        for Change { at, before, after, .. } in changes {
+        for Change { at, when: from, before, after } in changes {
             if simulation.changes.len() >= NAMED_MAX {
                 simulation.unnamed += 1;
                 continue;
             }
             let because = self.permission(new, party, candidate, situation, at).1.because;
             let banner = candidate.marking.to_string();
-            simulation.changes.push(SimulatedRecord { record: candidate.record, banner, before, after, because });
+            simulation.changes.push(SimulatedRecord { record: candidate.record, banner, before, after, from, because });
         }
     }
 }

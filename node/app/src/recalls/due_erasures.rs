@@ -14,7 +14,9 @@ use comity_core::records::document::Recall;
 use comity_core::sharing::dossier::DossierChange;
 use comity_core::sharing::recall::Answer;
 use comity_core::values::canonical::Hex32;
+use comity_core::values::code::Code as _;
 use comity_core::{Marking, RecordId, SpiffeId, VersionId};
+use comity_store::approvals::{Approval, StoredOutcome};
 use comity_store::notes::NoteKind;
 use comity_store::records::{RecordError, StoredRecord};
 use serde::{Deserialize, Serialize};
@@ -109,6 +111,27 @@ impl Recalls {
             stopped: with(Some(true)),
             remains,
         })
+    }
+
+    /// The stored outcome of several erasures is that of their approval. This puts each record where it stands today.
+    pub(crate) async fn update_outcome_of_erasures(&self, approval: &mut Approval) -> Result<(), AppError> {
+        let outcome = approval.outcome.as_ref().and_then(|stored| Outcome::from_raw(stored.code.as_ref()?));
+        let Some(Outcome::ErasuresBegun { mut erased, waiting, stopped, remains }) = outcome else { return Ok(()) };
+        let due = self.due_erasures().await?;
+        let mut still_waiting = Vec::new();
+        let mut still_stopped = Vec::new();
+        for record in waiting.iter().chain(&stopped) {
+            if self.is_erased(*record).await? {
+                erased.push(*record);
+            } else if waiting.contains(record) && due.get(record).is_some_and(|due| !due.is_stopped) {
+                still_waiting.push(*record);
+            } else {
+                still_stopped.push(*record);
+            }
+        }
+        let today = Outcome::ErasuresBegun { erased, waiting: still_waiting, stopped: still_stopped, remains };
+        approval.outcome = Some(StoredOutcome::from(&today));
+        Ok(())
     }
 
     /// Goes on with the approved erasures whenever the store has changed, until the node stops.

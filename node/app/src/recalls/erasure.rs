@@ -293,8 +293,7 @@ pub(super) fn ensure_fit_reason(reason: &str, row: &StoredRecord) -> Result<(), 
 /// Refuses a reason that names the subject, because the reason is kept after the erasure.
 pub(crate) fn ensure_not_named(reason: &str, subject: &Subject) -> Result<(), AppError> {
     if Mention::is_named(subject, reason) {
-        let problem = FieldProblem::NotAllowed.explained("names the subject, and is kept: leave the name out");
-        return Err(Violations::one("reason", problem).into());
+        return Err(Violations::one("reason", FieldProblem::NameIsKept).into());
     }
     Ok(())
 }

@@ -6,7 +6,7 @@ use comity_core::messages::reason::Reason;
 use comity_core::sharing::recall::{Answer, BECAUSE_MAX_CHARS};
 use comity_core::sharing::view::ItemDocument;
 use comity_core::{FieldProblem, RecordId, SpiffeId, Violations};
-use comity_store::recalls::{CopyHold, RetainedCopy};
+use comity_store::recalls::{CopyHold, ReceivedRecall, RetainedCopy};
 use comity_store::records::markings::MarkedVersion;
 
 use crate::action::ApprovalRequest;
@@ -126,33 +126,63 @@ impl Recalls {
         Ok(Outcome::CopyRetained { record })
     }
 
-    /// Asks that a recall be answered with "cannot comply", because a copy is outside this member's control.
+    /// Asks that a recall be answered with "cannot comply", because a copy is outside this member's control. Without
+    /// `because`, asks that this answer be replaced by "destroyed".
     ///
     /// # Errors
-    /// There is no such recall, or the reason is invalid.
+    /// There is no such recall, the reason is invalid, or there is no such answer to replace.
     #[boxed]
     pub async fn request_cannot_comply_answer(
         &self,
         author: &SpiffeId,
         recall: RecordId,
-        because: String,
+        because: Option<String>,
     ) -> Result<ApprovalRequest, AppError> {
-        ensure_reason(&because)?;
-        let found = self.store.received_recalls().list(Some(recall), 1).await.map_err(InternalError::Store)?;
-        let found = found.first().ok_or(AppError::NotFound("recall"))?;
-        if !self.record_visibility.may_know_recall(author, found).await? {
+        because.as_deref().map_or(Ok(()), ensure_reason)?;
+        let found = self.received_recall(recall).await?;
+        if !self.record_visibility.may_know_recall(author, &found).await? {
             return Err(AppError::NotFound("recall"));
         }
         let version = self.record_visibility.newest_version_for(author, found.record).await?;
-        let summary = format!("answer the recall of {} by {}: cannot comply", found.record, found.origin);
-        Ok(ApprovalRequest::new(author, RecallAction::CannotComply { recall: found.recall, because }, summary, version))
+        let answer = if because.is_some() { "cannot comply" } else { "destroyed" };
+        let summary = format!("answer the recall of {} by {}: {answer}", found.record, found.origin);
+        let action = RecallAction::CannotComply { recall: found.recall, because };
+        self.plan(PlanContext::Request(author), &action).await?;
+        Ok(ApprovalRequest::new(author, action, summary, version))
     }
 
-    pub(crate) async fn cannot_comply(&self, recall: RecordId, because: String) -> Result<Outcome, AppError> {
-        let found = self.store.received_recalls().list(Some(recall), 1).await.map_err(InternalError::Store)?;
-        let found = found.first().ok_or(AppError::NotFound("recall"))?;
-        self.answer(found.origin, found.recall, found.record, Vec::new(), Some(because)).await?;
-        Ok(Outcome::CannotComply { originator: found.origin, record: found.record })
+    /// "Destroyed" is false while the node retains its copy, and people say it only of what they could not give up.
+    pub(super) async fn ensure_may_answer_destroyed(
+        &self,
+        context: PlanContext<'_>,
+        recall: RecordId,
+    ) -> Result<(), AppError> {
+        let ReceivedRecall { record, answer, .. } = self.received_recall(recall).await?;
+        let is_retained = self.store.received_recalls().hold(record).await.map_err(InternalError::Store)?.is_some();
+        let problem = if is_retained {
+            FieldProblem::StillRetained
+        } else if answer != Answer::CannotComply && matches!(context, PlanContext::Request(_)) {
+            FieldProblem::NothingRemains
+        } else {
+            return Ok(());
+        };
+        Err(Violations::one("recall", problem).into())
+    }
+
+    pub(crate) async fn cannot_comply(&self, recall: RecordId, because: Option<String>) -> Result<Outcome, AppError> {
+        let ReceivedRecall { origin: originator, recall, record, .. } = self.received_recall(recall).await?;
+        let outcome = match because {
+            Some(_) => Outcome::CannotComply { originator, record },
+            None => Outcome::AnsweredDestroyed { originator, record },
+        };
+        self.answer(originator, recall, record, Vec::new(), because).await?;
+        Ok(outcome)
+    }
+
+    /// Finds a partner's recall by its own id or by that of the record.
+    async fn received_recall(&self, id: RecordId) -> Result<ReceivedRecall, AppError> {
+        let mut found = self.store.received_recalls().list(Some(id), 1).await.map_err(InternalError::Store)?;
+        found.pop().ok_or(AppError::NotFound("recall"))
     }
 }
 

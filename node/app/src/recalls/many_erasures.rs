@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::approvals::action::{BulkErasure, RecallAction};
 use comity_core::messages::reason::Reason;
-use comity_core::personal_data::erasure::{ErasureObstacle, ErasureResidue, PlannedErasure};
+use comity_core::personal_data::erasure::{ErasureObstacle, ErasureResidue, ErasureStop, PlannedErasure};
 use comity_core::records::document::Document;
 use comity_core::sharing::recall::Answer;
 use comity_core::{FieldProblem, Marking, RecordId, SpiffeId, VersionId, Violations, counted};
@@ -108,11 +108,18 @@ impl Recalls {
             let of_author = self.dossiers.addressees_of(Some(author), row.id).await?;
             let is_hidden_from_author = dossiers.markings.len() > of_author.markings.len();
             let has_changed = versions.get(&row.id) != Some(&row.version);
-            let is_stopped = is_kept || is_hidden_from_author || has_changed || !obstacles.is_empty();
+            let stops = [
+                (has_changed, ErasureStop::Changed),
+                (!obstacles.is_empty(), ErasureStop::InUse),
+                (is_kept, ErasureStop::Kept),
+                (is_hidden_from_author, ErasureStop::InDossier),
+            ];
+            let stop = stops.into_iter().find_map(|(applies, stop)| applies.then_some(stop));
             markings.extend(dossiers.markings.iter().chain([row.document.marking()]).cloned());
             remains.extend(self.remains_after_answers(Some(person), row.id).await?);
             let parties = parties.into_iter().collect();
-            let planned = PlannedErasure { record: row.id, parties, authorities: dossiers.into_named(), is_stopped };
+            let authorities = dossiers.into_named();
+            let planned = PlannedErasure { record: row.id, parties, authorities, is_stopped: stop.is_some(), stop };
             records.push((planned, obstacles));
         }
         for (other, marking) in self.remaining_records(person, &ids).await? {

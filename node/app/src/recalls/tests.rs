@@ -65,10 +65,27 @@ async fn a_deletion_is_listed_and_recorded_before_it_is_answered() {
 #[tokio::test]
 async fn cannot_comply_takes_the_place_of_an_answer_that_is_not_signed_yet() {
     let (node, recall) = node_with_a_recall().await;
-    let asked =
-        node.recalls.request_cannot_comply_answer(&operator(), recall, "A court has a printout.".to_owned()).await;
-    node.approve(asked.unwrap()).await;
+    answer_cannot_comply(&node, recall).await;
     wait_until("no reader", async || node.recalls.answer_destroyed().await.unwrap()).await;
     let due = node.recalls.answers_due(member("DE")).await.unwrap();
     assert_eq!(due.iter().map(ReceivedRecall::standing).collect::<Vec<_>>(), ["cannot_comply"]);
+}
+
+async fn answer_cannot_comply(node: &TestNode, recall: RecordId) {
+    let because = Some("A court has a printout.".to_owned());
+    node.approve(node.recalls.request_cannot_comply_answer(&operator(), recall, because).await.unwrap()).await;
+}
+
+#[tokio::test]
+async fn only_cannot_comply_is_replaced_by_destroyed() {
+    let (node, recall) = node_with_a_recall().await;
+    let refused = node.recalls.request_cannot_comply_answer(&operator(), recall, None).await.unwrap_err();
+    assert!(refused.to_string().contains("own answer stands"), "{refused}");
+
+    answer_cannot_comply(&node, recall).await;
+    node.approve(node.recalls.request_cannot_comply_answer(&operator(), recall, None).await.unwrap()).await;
+    wait_until("no reader", async || node.recalls.answer_destroyed().await.unwrap()).await;
+    let due = node.recalls.answers_due(member("DE")).await.unwrap();
+    assert_eq!(due.iter().map(ReceivedRecall::standing).collect::<Vec<_>>(), ["destroyed"]);
+    assert_eq!(answer_statement(&due[0].reply).unwrap().because, None);
 }

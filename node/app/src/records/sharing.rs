@@ -3,7 +3,7 @@
 mod corrections;
 mod covering_notes;
 pub(crate) mod custody;
-mod obsolete_refusals;
+mod obsolete;
 mod opinions;
 pub(crate) mod plans;
 pub(crate) mod requests;

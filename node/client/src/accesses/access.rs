@@ -3,12 +3,16 @@
 use std::collections::BTreeSet;
 
 use comity_core::audit::access::{
-    AccessRecord, AccessedResource, NOTHING_SHOWN, Outcome, PAGE_RECEIVED, PAGE_SENT, TABLED,
+    AccessRecord, AccessedResource, NOT_RELEASED, NOTHING_SHOWN, Outcome, PAGE_RECEIVED, PAGE_SENT, TABLED,
 };
+use comity_core::messages::rpc::Rpc;
 use comity_core::sharing::dossier::AUTHORITY_PREFIX;
+use comity_core::sharing::recall::Answer;
 use comity_core::{MemberId, Role, Timestamp};
 
 use super::logged::LoggedAccess;
+
+const ANSWER_RECALL: &str = Rpc::named("PeerService/AnswerRecall").name;
 
 /// One leaf, parsed.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -40,14 +44,20 @@ impl Access {
     /// with a version and once without, that is one row.
     pub fn touches(&self) -> Vec<Touch> {
         let record = &self.record;
-        let touched: BTreeSet<_> = record.touched.iter().map(key).collect();
+        let touched = record.touched.iter().filter(|thing| !self.only_ends_share_of(thing));
+        let touched: BTreeSet<_> = touched.map(key).collect();
         let versioned = touched.iter().filter(|(_, version, ..)| !version.is_empty());
         let versioned: BTreeSet<&String> = versioned.map(|(resource, ..)| resource).collect();
         let is_named_with_version =
             |resource: &String, version: &str| version.is_empty() && versioned.contains(resource);
         let touches = touched.iter().filter(|(resource, version, ..)| !is_named_with_version(resource, version));
         let touches: Vec<Touch> = touches.map(|thing| self.touch(thing.clone())).collect();
-        if touches.is_empty() { vec![self.touch(Default::default())] } else { touches }
+        if record.touched.is_empty() { vec![self.touch(Default::default())] } else { touches }
+    }
+
+    /// The node logs a share that its own people have ended like a refusal, but nobody has asked for anything.
+    fn only_ends_share_of(&self, thing: &AccessedResource) -> bool {
+        self.record.action == NOT_RELEASED && thing.is_taken_back()
     }
 
     /// What the access did to one of the things that it touched.
@@ -186,6 +196,16 @@ impl Touch {
     pub fn authority(&self) -> Option<&str> {
         self.policies.iter().find_map(|it| it.strip_prefix(AUTHORITY_PREFIX))
     }
+
+    /// The party's answer to a recall, if it is one.
+    pub fn recall_answer(&self) -> Option<Answer> {
+        self.view.parse().ok().filter(|_| self.action == ANSWER_RECALL && self.part != Part::Refused)
+    }
+
+    /// Whether somebody asked for the thing, and did not get it. No party asks for what a policy keeps from it.
+    pub fn is_refused_request(&self) -> bool {
+        self.part == Part::Refused && self.action != NOT_RELEASED
+    }
 }
 
 #[cfg(test)]
@@ -209,6 +229,18 @@ mod tests {
         assert!(Access::read(good.clone().into()).is_ok());
         let failed = Access::read(v1::AccessRecord { who: "king".into(), leaf: 9, ..good }.into());
         assert_eq!(failed, Err(InvalidAccess::Record { leaf: 9, field: "who" }));
+    }
+
+    #[test]
+    fn the_end_of_a_share_is_no_refusal() {
+        let thing =
+            |id, why: &str| AccessedResource { because: vec![why.to_owned()], ..AccessedResource::resource(id) };
+        let mut release = access(vec![thing("recalled", "taken-back"), thing("blocked", "default-deny")]);
+        release.record.action = NOT_RELEASED.to_owned();
+        release.record.outcome = Outcome::Denied;
+        let [blocked] = <[Touch; 1]>::try_from(release.touches()).unwrap();
+        assert_eq!((blocked.resource.as_str(), blocked.part), ("blocked", Part::Refused));
+        assert!(!blocked.is_refused_request());
     }
 
     #[test]

@@ -23,6 +23,13 @@ pub struct UnsearchedParts {
     pub loss_time: Option<Timestamp>,
 }
 
+impl UnsearchedParts {
+    /// Whether the search has read all that was ever logged.
+    pub const fn is_empty(&self) -> bool {
+        self.archived == 0 && self.loss_time.is_none()
+    }
+}
+
 /// The newest accesses that match a filter.
 #[derive(Debug, Clone)]
 pub struct NewestAccesses {
@@ -46,6 +53,20 @@ impl NewestAccesses {
         let unsearched = *last.lock().unwrap_or_else(PoisonError::into_inner);
         Ok(Self { accesses, has_more, unsearched })
     }
+}
+
+/// Whether the log and its archives never had the person or the id of a filter, in any period. An empty answer then
+/// comes from a typing error, and does not show that nobody looked.
+pub async fn is_unknown(node: &Node, filter: &AccessFilter) -> Result<bool, CallError> {
+    let of_person = AccessFilter { who: filter.who.clone(), ..AccessFilter::default() };
+    let of_id = AccessFilter { resource: filter.resource.clone(), ..AccessFilter::default() };
+    for alone in [of_person, of_id].iter().filter(|alone| **alone != AccessFilter::default()) {
+        let found = NewestAccesses::get(node, alone, 1).await?;
+        if found.accesses.is_empty() && found.unsearched.archived == 0 {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
 /// The accesses that match a filter, oldest first. Check their order with [`InOrder`](super::InOrder).

@@ -295,7 +295,10 @@ impl TryFrom<v1::Approval> for Approval {
     fn try_from(approval: v1::Approval) -> Result<Self, CallError> {
         let has_outcome = approval.outcome_code.is_some() || !approval.outcome.is_empty();
         let state = approval.state().into();
-        let details = read_details(&approval.details, &approval.supplies, approval.obstacles);
+        let mut details = read_details(&approval.details, &approval.supplies, approval.obstacles);
+        for (planned, stop) in details.iter_mut().flat_map(|it| &mut it.erasures).zip(&approval.erasure_stops) {
+            planned.stop = stop.parse().ok();
+        }
         Ok(Self {
             id: parse("id", &approval.id)?,
             kind: approval.kind.parse().ok(),
@@ -342,6 +345,7 @@ pub(super) fn read_details(json: &[u8], supplies: &[u8], obstacles: Vec<v1::Appr
         let raw = |code: v1::Code| RawCode { code: code.code, arguments: code.arguments };
         reached.missing_codes = obstacles.codes.into_iter().map(raw).collect();
         reached.widens = obstacles.widens;
+        reached.from = obstacles.from.map(crate::wire::effective_time);
     }
     Some(details)
 }

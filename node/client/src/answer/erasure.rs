@@ -1,7 +1,7 @@
 //! The erasure of an own record, or of a review's reasons.
 
 use comity_core::approvals::approval::ApprovalId;
-use comity_core::personal_data::erasure::{ErasureObstacle, ErasureResidue};
+use comity_core::personal_data::erasure::{ErasureObstacle, ErasureResidue, ErasureStop};
 use comity_core::{MemberId, RecordId};
 use comity_proto::v1;
 use serde::Serialize;
@@ -80,6 +80,9 @@ pub struct PlannedErasure {
     pub authorities: Vec<String>,
     /// Whether the record will not be erased, because it has an obstacle or a party keeps it.
     pub is_stopped: bool,
+    /// Why it is stopped, if the node says so.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub stop: Option<ErasureStop>,
 }
 
 impl ErasuresPreview {
@@ -111,6 +114,7 @@ impl PlannedErasure {
             parties: parse_all("records.parties", &planned.parties)?,
             authorities: planned.authorities,
             is_stopped: planned.is_stopped,
+            stop: planned.stop.parse().ok(),
         })
     }
 }

@@ -10,6 +10,7 @@ use serde::Serialize;
 
 use super::approval::Approval;
 use super::approval::read_cautions;
+use super::policy_trial::SimulatedChange;
 use crate::coded::Coded;
 use crate::connection::Node;
 use crate::pages::collect;
@@ -76,13 +77,25 @@ pub struct PoliciesRequest {
     pub text: String,
 }
 
+/// What one policy would replace and change for several partners.
+#[derive(Debug, Clone, Serialize)]
+pub struct PoliciesPreview {
+    pub previews: Vec<PolicyPreview>,
+    /// What does not change at once, and the last copies that it ends.
+    pub cautions: Vec<Coded<CautionCode>>,
+    pub changes: Vec<SimulatedChange>,
+    /// How many further changes there are, counted for each partner.
+    pub unnamed: u64,
+}
+
 impl PoliciesRequest {
     /// What it would replace and change, and what of that does not come at once. Nothing is applied.
-    pub async fn preview(&self, node: &Node) -> Result<(Vec<PolicyPreview>, Vec<Coded<CautionCode>>), CallError> {
+    pub async fn preview(&self, node: &Node) -> Result<PoliciesPreview, CallError> {
         let request = v1::PreviewPoliciesRequest { parties: texts(&self.parties), text: self.text.clone() };
         let answer = node.policies().preview_policies(request).await?.into_inner();
         let previews = answer.previews.iter().map(read_preview).collect::<Result<_, _>>()?;
-        Ok((previews, read_cautions(answer.cautions)))
+        let changes = answer.changes.into_iter().map(SimulatedChange::read).collect::<Result<_, _>>()?;
+        Ok(PoliciesPreview { previews, cautions: read_cautions(answer.cautions), changes, unnamed: answer.unnamed })
     }
 
     /// Requests approval.

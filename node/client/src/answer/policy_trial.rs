@@ -1,6 +1,7 @@
 //! Trials of policies: test cases, explanations, and what a change would do.
 
 use comity_core::approvals::approval::CautionCode;
+use comity_core::sharing::effective_time::EffectiveTime;
 use comity_core::sharing::obstacle::Obstacle;
 use comity_core::values::canonical;
 use comity_core::{MemberId, RecordId};
@@ -14,7 +15,7 @@ use super::approval::read_cautions;
 use crate::coded::Coded;
 use crate::connection::Node;
 use crate::refusal::CallError;
-use crate::wire::{instant, parse, states};
+use crate::wire::{effective_time, instant, parse, parse_all, states};
 
 /// The results of test cases.
 #[derive(Debug, Clone, Serialize)]
@@ -196,16 +197,24 @@ pub struct SimulatedChange {
     pub before: AccessLevel,
     pub after: AccessLevel,
     pub because: Vec<String>,
+    /// From when it holds. `None` if the node does not say.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub from: Option<EffectiveTime>,
+    /// The partners for which it holds, if the policy is for several.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub parties: Vec<MemberId>,
 }
 
 impl SimulatedChange {
-    fn read(change: v1::SimulatedChange) -> Result<Self, CallError> {
+    pub(super) fn read(change: v1::SimulatedChange) -> Result<Self, CallError> {
         Ok(Self {
             record: parse("record", &change.record)?,
             banner: change.banner,
             before: AccessLevel::from_word(&change.before),
             after: AccessLevel::from_word(&change.after),
             because: change.because,
+            from: change.from.map(effective_time),
+            parties: parse_all("parties", &change.parties)?,
         })
     }
 }

@@ -164,6 +164,16 @@ impl RecallParty {
         }
     }
 
+    /// Whether it has answered that a copy remains.
+    pub fn has_copy(&self) -> bool {
+        self.has_answered() && self.state != RecallPartyState::Destroyed
+    }
+
+    /// A party gives a reason for every copy that remains. The node erases it with the record.
+    pub fn is_reason_erased(&self) -> bool {
+        self.has_copy() && self.reason.is_empty()
+    }
+
     fn read(party: v1::RecallParty) -> Result<Self, CallError> {
         Ok(Self {
             party: parse("party", &party.party)?,
@@ -229,6 +239,18 @@ impl ReceivedRecall {
             recall: recall.to_string(),
             because: reason,
             request_id: node.request_id(),
+            is_destroyed: false,
+        };
+        node.recalls().answer_cannot_comply(request).await?.into_inner().try_into()
+    }
+
+    /// Requests approval to replace the answer "cannot comply" by "destroyed".
+    pub async fn destroyed(node: &Node, recall: RecordId) -> Result<Approval, CallError> {
+        let request = v1::AnswerCannotComplyRequest {
+            recall: recall.to_string(),
+            because: String::new(),
+            request_id: node.request_id(),
+            is_destroyed: true,
         };
         node.recalls().answer_cannot_comply(request).await?.into_inner().try_into()
     }

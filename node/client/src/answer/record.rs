@@ -77,6 +77,9 @@ pub struct Record {
     /// Whether it is a question without a reply. Only when the opinions about one proposal are listed.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_open_question: bool,
+    /// Whether it is support from before the present version of its proposal. Only in such a list.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_earlier_support: bool,
     #[serde(skip)]
     deliveries: Vec<Message>,
     /// The parties that it is shared with, and that get something of it or still have that.
@@ -90,6 +93,9 @@ pub struct Record {
     /// Whether any party has ever received an own record. False in lists.
     #[serde(skip)]
     pub was_released: bool,
+    /// Whether the node would refuse its recall, because it has never left. Only from [`Self::get_with_grants`].
+    #[serde(skip)]
+    pub has_nothing_to_recall: bool,
     /// Its consents and onward grants. Only from [`Self::get_with_grants`].
     #[serde(skip)]
     pub grants: Vec<Coded<CautionCode>>,
@@ -348,6 +354,7 @@ impl Record {
             id,
             deliveries: record.deliveries.iter().map(message).collect::<Result<_, CallError>>()?,
             is_open_question: record.is_open_question,
+            is_earlier_support: record.is_earlier_support,
             first_receive_time: instant(record.first_receive_time.as_ref()),
             kind: RecordKind::ALL.into_iter().find(|kind| wire_kind(*kind) == record.kind).unwrap_or(id.kind()),
             originator: id.originator(),
@@ -360,6 +367,7 @@ impl Record {
             shares: shares.iter().filter(has_terms).cloned().collect(),
             all_shares: shares,
             was_released: record.was_released,
+            has_nothing_to_recall: record.has_nothing_to_recall,
             held_by: record.holders.iter().map(Holder::read).collect::<Result<_, _>>()?,
             held_by_may_be_incomplete: record.may_have_more_holders,
             grants: super::approval::read_cautions(record.grants),

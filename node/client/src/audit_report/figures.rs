@@ -1,4 +1,5 @@
-//! What a report counts. A figure depends on one leaf alone, so that a search finds exactly the rows behind it.
+//! What a report counts. A figure depends on one leaf alone, so that a search finds exactly the rows behind it. Only a
+//! recall has several leaves and counts once: see `recalls.rs`.
 
 use comity_core::audit::access::{
     APPROVAL_SETTLED, APPROVER_PREFIX, AccessRecord, AccessedResource, BEGIN_PREFIX, NOT_RELEASED, NOTHING_SHOWN,
@@ -38,6 +39,12 @@ const CHANGES: [&str; 7] = [
     Rpc::named("NodeService/RotateStoreKey").name,
 ];
 
+/// The kind of the figure with the own records whose recall was requested, sent or answered.
+pub(super) const ALL_RECORDS: &str = "requested";
+/// The kind of a notice, and of the figure with all recalls of one partner.
+pub(super) const ALL_RECALLS: &str = "recall";
+pub(super) const UNANSWERED: &str = "unanswered";
+
 comity_core::words! {
     /// A part of the report. Each says what the `subject`, `object` and `kind` of its figures are.
     pub enum Section {
@@ -47,9 +54,9 @@ comity_core::words! {
         Sent = "sent",
         /// The authority, the entry, and `written` for a dossier or the view of a record in it.
         Dossiers = "dossiers",
-        /// The partner and its step. This member stands for the requests of its people.
+        /// The partner and its last answer. This member stands for all records.
         RecallsMade = "recalls_made",
-        /// The originator, and what this node did or answered.
+        /// The originator, and what this node did or answered last.
         RecallsReceived = "recalls_received",
         /// The person or partner, or nothing for a stranger; and as the kind the reason.
         Refusals = "refusals",
@@ -72,8 +79,10 @@ impl Section {
             Self::Sent => &["discover", "read", "read_sources", "public_part", "retract"],
             Self::Dossiers => &["written", "read", "read_sources"],
             // Nodes before 0.5.0 did not log which answer they got.
-            Self::RecallsMade => &["requested", "recall", "destroyed", "retained", "cannot_comply", "answered"],
-            Self::RecallsReceived => &["deleted", "destroyed", "retained", "cannot_comply"],
+            Self::RecallsMade => {
+                &[ALL_RECORDS, ALL_RECALLS, "destroyed", "retained", "cannot_comply", "answered", UNANSWERED]
+            }
+            Self::RecallsReceived => &[ALL_RECALLS, "destroyed", "retained", "cannot_comply", "deleted"],
             Self::Exports => {
                 &["drafts_exported", "records_copied", "records_fed", "log_exports", "records_erased", "archive_files"]
             }
@@ -92,7 +101,7 @@ pub struct Figure {
 }
 
 impl Figure {
-    fn new(section: Section, subject: &str, object: &str, kind: &str) -> Self {
+    pub(super) fn new(section: Section, subject: &str, object: &str, kind: &str) -> Self {
         Self { section, subject: subject.to_owned(), object: object.to_owned(), kind: kind.to_owned() }
     }
 
@@ -108,9 +117,23 @@ impl Figure {
     pub fn rows(&self, access: &Access, zone: &TimeZone) -> Vec<Touch> {
         let mut rows = Vec::new();
         Self::each(&access.record, zone, |figure, thing| {
-            rows.extend((figure == *self).then(|| access.touch_of(thing)))
+            rows.extend(self.covers(&figure).then(|| access.touch_of(thing)))
         });
         rows
+    }
+
+    pub(super) fn is_of_recalls(&self) -> bool {
+        matches!(self.section, Section::RecallsMade | Section::RecallsReceived)
+    }
+
+    /// Behind a sum of recalls are all their steps.
+    fn covers(&self, other: &Self) -> bool {
+        let is_same_table = self.is_of_recalls() && self.section == other.section;
+        match self.kind.as_str() {
+            ALL_RECORDS if is_same_table => true,
+            ALL_RECALLS | UNANSWERED if is_same_table => self.subject == other.subject,
+            _ => self == other,
+        }
     }
 
     /// Calls `count` each time that a record counts for a figure, with the thing that its row shows.
@@ -179,7 +202,7 @@ impl Figure {
                 }
             }
             (Outcome::Allowed, FETCH_RECALLS) => {
-                things.for_each(|(it, ..)| count(S::RecallsMade, party, "", "recall", it))
+                things.for_each(|(it, ..)| count(S::RecallsMade, party, "", ALL_RECALLS, it))
             }
             (Outcome::Allowed, EXPORT_DRAFTS | FEED) => {
                 let kind = if action == FEED { "records_fed" } else { "drafts_exported" };
@@ -195,7 +218,7 @@ impl Figure {
                 let approver = thing.because.iter().find_map(|why| why.strip_prefix(APPROVER_PREFIX));
                 count(S::Exports, approver.unwrap_or_default(), "", "records_erased", it);
             }),
-            (_, START_RECALL | RECALL_LOST) => count(S::RecallsMade, party, "", "requested", first),
+            (_, START_RECALL | RECALL_LOST) => count(S::RecallsMade, party, "", ALL_RECORDS, first),
             (_, ANSWER_RECALL) => {
                 things.for_each(|(it, _, view)| count(S::RecallsMade, party, "", view.unwrap_or("answered"), it));
             }

@@ -56,6 +56,8 @@ texts! { struct Words {
     retain: "Retain the copy of {} even if it is recalled", "Conserver la copie de {} même en cas de rappel";
     stop_retaining: "Stop retaining the copy of {}", "Cesser de conserver la copie de {}";
     cannot_comply: "Reply that the recall of {} cannot be complied with", "Répondre que le rappel de {} ne peut pas être exécuté";
+    answer_destroyed: "Reply that the remaining copies of {} are destroyed",
+        "Répondre que les copies restantes de {} sont détruites";
     policy: "Change what {} may see", "Modifier la politique de partage pour {}";
     policies: "Apply one policy to these partners ({}): {}", "Appliquer une même politique à ces partenaires ({}) : {}";
     set_table: "Table a batch of proposals ({})", "Déposer un lot de propositions ({})";
@@ -225,6 +227,7 @@ fn ballot(language: Language, motion: Option<&Motion>, subject: &str, name: &str
 fn sentence(language: Language, act: &Act, resource: &str, other: Option<String>) -> String {
     let words = Words::of(language);
     let copy = &other.as_deref().map_or_else(|| resource.to_owned(), |title| language.quoted(title));
+    let recalled = if act.subject.is_empty() { resource } else { &act.subject };
     let proposal_title = other.clone();
     let name = &name(language, act, resource, other);
     let ballot = &ballot(language, act.motion.as_ref(), &act.subject, name);
@@ -285,7 +288,8 @@ fn sentence(language: Language, act: &Act, resource: &str, other: Option<String>
         ActKind::RecallLost => words.recall_lost.to_owned(),
         ActKind::RetainCopy => fill(words.retain, &[copy]),
         ActKind::StopRetainingCopy => fill(words.stop_retaining, &[copy]),
-        ActKind::CannotComply => fill(words.cannot_comply, &[resource]),
+        ActKind::CannotComply => fill(words.cannot_comply, &[recalled]),
+        ActKind::AnswerDestroyed => fill(words.answer_destroyed, &[recalled]),
         ActKind::Policy => fill(words.policy, &[parties]),
         ActKind::Policies => fill(words.policies, &[&act.parties.len().to_string(), parties]),
         ActKind::Set(kind) => {

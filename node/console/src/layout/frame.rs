@@ -263,10 +263,11 @@ impl Frame {
         Wrong { what, next, fields: fields.collect() }
     }
 
-    /// The name of a request's field that this page does not have.
+    /// The name of a request's field that this page does not have. Empty if people know no word for it.
     fn field_name(&self, field: &str) -> String {
         let last = field.rsplit('.').next().unwrap_or(field);
-        self.language.term("field", last.split('[').next().unwrap_or(last))
+        let name = last.split('[').next().unwrap_or(last);
+        self.language.known_term("field", name).unwrap_or_default().to_owned()
     }
 
     /// The form with which a person of the demonstration is chosen.

@@ -87,10 +87,10 @@ mod tests {
             vec![Cell::from("عباس\u{202E}\n<b>"), Cell::from("\r\n=1+1")],
         ];
         let table = Table::new(Language::English, "x", &["Name", "When"], rows);
-        let file = "\u{FEFF}\"Name\",\"Name, more\",\"When\"\r\n\
+        let file = "\u{FEFF}\"Name\",\"Name (details)\",\"When\"\r\n\
                     \"'=HYPERLINK(\"\"x\"\")\",\"'-1\",\"2026-12-22 14:05:00\"\r\n\
                     \"عباس‹U+202E›\n<b>\",\"\",\"'=1+1\"\r\n";
         assert_eq!(to_csv(Language::English, table.saved_rows()), file);
-        assert!(to_csv(Language::French, table.saved_rows()).contains("\"Name\";\"Name, more\";"));
+        assert!(to_csv(Language::French, table.saved_rows()).contains("\"Name\";\"Name (details)\";"));
     }
 }

@@ -55,6 +55,12 @@ texts! { struct Words {
     link_to_itself: "A link leads to the subject itself. Remove the link.", "Un lien renvoie à la personne ou à l’entité elle-même. Supprimez le lien.";
     has_name: "This has a name, which nobody could erase after an annulment. Write instead: {}",
         "Ce texte contient un nom, que personne ne pourrait effacer après une annulation. Écrivez plutôt : {}";
+    name_is_kept: "The reason is kept. Leave the person’s name out of it.",
+        "Le motif est conservé. N’y faites pas figurer le nom de la personne.";
+    still_retained: "Your node still retains its copy. Stop retaining it first.",
+        "Votre nœud conserve encore sa copie. Mettez d’abord fin à sa conservation.";
+    nothing_remains: "Your ministry has not replied that it cannot comply, so there is no reply to replace.",
+        "Votre ministère n’a pas répondu qu’il ne peut pas exécuter ce rappel : il n’y a pas de réponse à remplacer.";
     not_listed: "Entry {} is not on the list.", "L’inscription {} n’est pas sur la liste.";
     not_releasable: "A chosen record is not marked as releasable to this partner: {}. Change its marking first.",
         "Le marquage d’un document choisi n’autorise pas sa communication à ce partenaire : {}. Modifiez d’abord ce \
@@ -126,6 +132,9 @@ impl Language {
             FieldProblem::LinkToNothing { entry } => fill(words.link_to_nothing, &[entry]),
             FieldProblem::LinkToAnnulled { entry } => fill(words.link_to_annulled, &[entry]),
             FieldProblem::HasName { offered } => fill(words.has_name, &[&self.quoted(offered)]),
+            FieldProblem::NameIsKept => words.name_is_kept.to_owned(),
+            FieldProblem::StillRetained => words.still_retained.to_owned(),
+            FieldProblem::NothingRemains => words.nothing_remains.to_owned(),
             FieldProblem::LinkToProposal { proposal } => fill(words.link_to_proposal, &[proposal]),
             FieldProblem::LinkToItself => words.link_to_itself.to_owned(),
             FieldProblem::NotListed { entry } => fill(words.not_listed, &[entry]),

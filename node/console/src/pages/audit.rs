@@ -10,17 +10,19 @@ mod question;
 mod readers;
 mod records;
 mod report;
+mod reports;
 mod rows;
 #[cfg(test)]
 mod terms_tests;
 mod unverified;
 
 use askama::Template;
+use comity_client::audit_report::last_sign_off;
 use comity_core::messages::rpc::Rpc;
 
 use self::question::Kind;
 use crate::language::Language;
-use crate::language::texts::texts;
+use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::{Page, PageContent};
 use crate::layout::parts::{Cell, Fact};
@@ -81,6 +83,13 @@ pub(super) const PAGES: &[Page] = &[
         send: Some(|context| Box::pin(question::send(context, Kind::Record))),
     },
     Page {
+        path: "/audit/readers/{id}",
+        call: Rpc::named("AuditService/LogReadersReport"),
+        in_navigation: None,
+        show: |context| Box::pin(reports::show(context)),
+        send: Some(|context| Box::pin(reports::send(context))),
+    },
+    Page {
         path: "/audit/person",
         call: Rpc::named(READ),
         in_navigation: None,
@@ -111,6 +120,7 @@ texts! { struct Words {
         it and sign it off.",
         "Le rapport contrôle l’ensemble du journal et résume ce qui s’est passé depuis la dernière revue. Vous pouvez \
         l’imprimer et le viser.";
+    reviewed: "The log has been reviewed up to {}.", "Le journal a été revu jusqu’au {}.";
     report: "Open the report", "Ouvrir le rapport";
     other_period: "Choose another period", "Choisir une autre période";
     questions: "Search the log", "Rechercher dans le journal";
@@ -123,6 +133,8 @@ texts! { struct Words {
 #[template(path = "audit/list.html")]
 struct List {
     words: &'static Words,
+    /// Up to when the log is signed off.
+    reviewed: Option<String>,
     questions: Vec<Cell>,
     proof: Vec<Fact>,
 }
@@ -131,7 +143,10 @@ async fn list(context: &RequestContext) -> Result<PageContent, Problem> {
     let words = Words::of(context.language);
     let proof = proof::of_log(context).await?;
     let questions = Kind::OFFERED.map(|kind| question_link(context.language, kind));
-    PageContent::new(words.title, HighestMarking::default(), &List { words, questions: questions.into(), proof })
+    let until = last_sign_off(context.node()).await?.map(|last| last.review.until.to_jiff());
+    let reviewed = until.map(|until| fill(words.reviewed, &[&context.language.time(Some(until))]));
+    let page = List { words, reviewed, questions: questions.into(), proof };
+    PageContent::new(words.title, HighestMarking::default(), &page)
 }
 
 fn question_link(language: Language, kind: Kind) -> Cell {

@@ -27,6 +27,7 @@ texts! { struct Words {
     open_question: "open question", "question sans réponse";
     concern: "concern", "réserves";
     opinion: "opinion", "avis";
+    earlier_support: "support for an earlier version", "soutien à une version antérieure";
     reply: "reply", "réponse";
     request: "delisting request", "demande de radiation";
     refused: "refused request", "demande rejetée";
@@ -121,6 +122,7 @@ fn kind(words: &Words, kind: BackgroundKind) -> Cell {
         BackgroundKind::Concern => Cell::tag(words.concern, Tone::Waiting),
         BackgroundKind::DelistingRequest => Cell::tag(words.request, Tone::Waiting),
         BackgroundKind::Evidence => words.evidence.into(),
+        BackgroundKind::EarlierSupport => words.earlier_support.into(),
         BackgroundKind::Opinion => words.opinion.into(),
         BackgroundKind::Reply => words.reply.into(),
         BackgroundKind::RefusedRequest => words.refused.into(),

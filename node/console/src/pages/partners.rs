@@ -18,7 +18,7 @@ use comity_core::messages::rpc::Rpc;
 use futures::try_join;
 
 use self::confirm::Unconfirmed;
-pub(super) use self::describe::sees;
+pub(super) use self::describe::{effective_time, sees};
 use self::policy::InForce;
 use crate::language::texts::texts;
 use crate::layout::marking::HighestMarking;

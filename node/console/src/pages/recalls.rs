@@ -1,9 +1,11 @@
-//! The recalls that this ministry made and received. A recalled record is named only by its id.
+//! The recalls that this ministry made and received. A partner's recalled record is named only by its id.
 
 mod made;
 pub(super) mod received;
 
-use comity_client::answer::{ListedRecall, Recall, RetainedCopy};
+use std::collections::HashMap;
+
+use comity_client::answer::{ListedRecall, Recall, Record, RecordFilter, RecordState, RetainedCopy};
 use comity_core::messages::rpc::Rpc;
 use comity_core::{RecordId, Role};
 
@@ -55,7 +57,13 @@ async fn list(context: &RequestContext) -> Result<PageContent, Problem> {
     let (language, words, common) =
         (context.language, Words::of(context.language), record_page::Words::of(context.language));
     let (recalls, has_more) = Recall::list(context.node(), LISTED_MAX).await?;
-    let link = |record: RecordId, recall: RecordId| Cell::link(record.to_string(), format!("/recalls/{recall}"));
+    let filter = RecordFilter { state: Some(RecordState::Recalled), ..RecordFilter::default() };
+    let (recalled, _) = Record::list(context.node(), &filter, LISTED_MAX).await?;
+    let titles: HashMap<_, _> = recalled.iter().map(|record| (record.id, language.record_title(record))).collect();
+    let link = |record: RecordId, recall: RecordId| match titles.get(&record).filter(|title| !title.is_empty()) {
+        Some(title) => Cell::link(title, format!("/recalls/{recall}")).note(record.to_string()),
+        None => Cell::link(record.to_string(), format!("/recalls/{recall}")),
+    };
     let (mut own, mut others) = (Vec::new(), Vec::new());
     for recall in recalls {
         match recall {
@@ -88,7 +96,7 @@ async fn list(context: &RequestContext) -> Result<PageContent, Problem> {
         note: if has_more { fill(words.more, &[&LISTED_MAX.to_string()]) } else { String::new() },
         ..RecordPage::default()
     };
-    PageContent::new(words.title, HighestMarking::default(), &page)
+    PageContent::new(words.title, HighestMarking::of(recalled.iter().map(|record| record.banner.as_str())), &page)
 }
 
 fn retained_table(context: &RequestContext, retained: &[RetainedCopy]) -> Table {

@@ -2,11 +2,15 @@
 
 use askama::Template;
 use comity_client::answer::{ApplicantCopy, ExportedRecord, ExportedVersion};
+use comity_core::records::proposal::{Proposal, ProposalRead};
 use comity_core::sharing::release::ReleaseLevel;
+use serde::Deserialize;
+use serde_json::Value;
 
 use crate::language::texts::{fill, texts};
 use crate::language::{Language, capitalised};
-use crate::layout::parts::{Fact, facts_of};
+use crate::layout::parts::{Fact, Run, facts_of};
+use crate::records::case::Case;
 
 texts! { struct Words {
     code: "en", "fr";
@@ -104,8 +108,28 @@ fn facts(language: Language, version: &ExportedVersion, is_tabled: bool) -> Vec<
     });
     let nobody = if is_tabled { words.only_tabled } else { words.nobody };
     let sent = Fact::several(words.sent, sent).unwrap_or_else(|| Fact::new(words.sent, nobody));
-    let fields = facts_of(&version.document).into_iter().map(|fact| fact.with_translated_label(language));
-    [Fact::new(words.marking, &version.banner), sent].into_iter().chain(fields).collect()
+    [Fact::new(words.marking, &version.banner), sent].into_iter().chain(fields(language, &version.document)).collect()
+}
+
+/// Every field of a document. A proposal has the words of its case's page.
+fn fields(language: Language, document: &Value) -> Vec<Fact> {
+    let (title, case) = if let Ok(proposal) = Proposal::deserialize(document) {
+        (proposal.title.clone(), Case::whole(language, &proposal))
+    } else if let Ok(body) = ProposalRead::deserialize(document) {
+        (body.title.clone(), Case::released(language, body))
+    } else {
+        return facts_of(document).into_iter().map(|fact| language.fact_in_words(fact)).collect();
+    };
+    let prose = |label, runs: &[Run]| {
+        (!runs.is_empty()).then(|| Fact::new(label, String::from_iter(runs.iter().map(|run| run.text.as_str()))))
+    };
+    let mut facts = vec![Fact::new(capitalised(&language.term("field", "title")), title)];
+    facts.extend(case.subject);
+    facts.extend(prose(case.words.why, &case.statement));
+    facts.extend(case.reasons);
+    facts.extend(prose(case.words.assessment, &case.assessment));
+    facts.extend(Fact::several(case.words.sources, case.sources));
+    facts
 }
 
 #[cfg(test)]
@@ -115,6 +139,34 @@ mod tests {
     use serde_json::json;
 
     use super::*;
+
+    #[test]
+    fn a_proposal_has_the_words_of_its_case_with_and_without_sources() {
+        let mut document = json!({
+            "title": "A title",
+            "subject": {
+                "kind": "person",
+                "names": [{ "full": "Karim Haddad", "kind": "primary", "quality": "strong" }],
+                "birth_dates": ["1961~"],
+                "nationalities": ["SY"],
+            },
+            "statement_of_case": "An account.",
+            "measures": [{ "kind": "asset_freeze" }],
+        });
+        let french = |document: &Value| {
+            let cells = fields(Language::French, document).into_iter().flat_map(|fact| fact.values);
+            Vec::from_iter(cells.map(|cell| format!("{} {}", cell.text, cell.note))).join("\n")
+        };
+        let without_sources = french(&document);
+        document["marking"] = json!(Marking::originator_only(Tier::Restricted));
+        document["sources"] = json!([{ "description": "An informer" }]);
+        let with_sources = french(&document);
+        assert!(with_sources.contains("An informer"), "{with_sources}");
+        for text in [without_sources, with_sources] {
+            assert!(["Karim Haddad", "1961", "Syrie", "An account."].iter().all(|it| text.contains(it)), "{text}");
+            assert!(!["1961~", "SY", "asset_freeze", "strong"].iter().any(|code| text.contains(code)), "{text}");
+        }
+    }
 
     #[test]
     fn the_file_has_its_marking_its_warning_the_receivers_and_texts_as_text() {

@@ -1,7 +1,7 @@
 //! The sentences for what an erasure does not remove.
 
 use comity_core::MemberId;
-use comity_core::personal_data::erasure::ErasureResidue;
+use comity_core::personal_data::erasure::{ErasureResidue, ErasureStop};
 
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
@@ -13,8 +13,14 @@ texts! { pub(crate) struct Words {
     after_recall: "It is recalled first.", "Il est d’abord rappelé.";
     after_parties: "It is erased once it has been destroyed by {}.", "Il est effacé une fois détruit par {}.";
     after_authority: "You must first tell {} of the recall.", "Vous devez d’abord informer {} du rappel.";
-    stopped: "It is not erased: it has changed or has an obstacle, or a partner keeps it.",
-        "Il n’est pas effacé : il a été modifié, un obstacle s’y oppose ou un partenaire le conserve.";
+    stopped: "It is not erased.", "Il n’est pas effacé.";
+    changed: "It is not erased, because it has been edited since the request.",
+        "Il n’est pas effacé, car il a été modifié depuis la demande.";
+    in_use: "It is not erased, because it is still in use.", "Il n’est pas effacé, car il est encore utilisé.";
+    kept: "It is not erased, because a partner has replied that a copy remains.",
+        "Il n’est pas effacé, car un partenaire a répondu qu’une copie subsiste.";
+    in_dossier: "It is not erased, because it is in a dossier that the author of the request is not cleared for.",
+        "Il n’est pas effacé, car il figure dans un dossier pour lequel l’auteur de la demande n’est pas habilité.";
     reason: "Reason for the erasure", "Motif de l’effacement";
     overruled: "Do not wait for a reply to the recall from", "Ne pas attendre la réponse au rappel de";
     retained: "A copy is retained by {}.", "Une copie est conservée par {}.";
@@ -53,15 +59,27 @@ texts! { pub(crate) struct Words {
 } }
 
 impl Language {
-    /// What becomes of one of several records that are erased together.
-    pub(crate) fn fate(self, parties: &[MemberId], authorities: &[impl ToString], is_stopped: bool) -> String {
+    /// Why one of several records that are erased together is not erased.
+    pub(crate) fn erasure_stop(self, stop: Option<ErasureStop>) -> String {
+        let words = Words::of(self);
+        let sentence = match stop {
+            Some(ErasureStop::Changed) => words.changed,
+            Some(ErasureStop::InUse) => words.in_use,
+            Some(ErasureStop::Kept) => words.kept,
+            Some(ErasureStop::InDossier) => words.in_dossier,
+            None => words.stopped,
+        };
+        sentence.to_owned()
+    }
+
+    /// When one of several records that are erased together is erased.
+    pub(crate) fn erasure_conditions(self, parties: &[MemberId], authorities: &[impl ToString]) -> String {
         let words = Words::of(self);
         let by = self.the_states(parties.iter().map(MemberId::as_str));
         let parties = (!parties.is_empty()).then(|| fill(words.after_parties, &[&by]));
         let authorities = authorities.iter().map(|authority| fill(words.after_authority, &[&authority.to_string()]));
         let conditions = Vec::from_iter(parties.into_iter().chain(authorities));
         match conditions.as_slice() {
-            _ if is_stopped => words.stopped.to_owned(),
             [] => words.at_once.to_owned(),
             _ => format!("{} {}", words.after_recall, conditions.join(" ")),
         }

@@ -3,10 +3,11 @@
 use comity_client::Coded;
 use comity_client::answer::Record;
 use comity_core::MemberId;
-use comity_core::records::document::{CoveringNote, ReadBody, Stance, Title};
+use comity_core::records::document::{CoveringNote, Purpose, ReadBody, Stance, Title};
 
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
+use crate::layout::parts::Fact;
 
 texts! { struct Words {
     question: "a question about {}", "une question sur {}";
@@ -34,6 +35,29 @@ impl Language {
 
     pub(crate) fn record_title(self, record: &Record) -> String {
         self.title(&record.title)
+    }
+
+    /// A field of a document, with words in place of its name and its codes.
+    pub(crate) fn fact_in_words(self, mut fact: Fact) -> Fact {
+        let group = fact.field_names().pop().unwrap_or_default();
+        for value in &mut fact.values {
+            value.text = self.value_in_words(&group, std::mem::take(&mut value.text));
+        }
+        fact.with_translated_label(self)
+    }
+
+    /// Replaces a code, a country or a date in the field `group` by words.
+    pub(crate) fn value_in_words(self, group: &str, text: String) -> String {
+        match group {
+            // The title of the record names the use.
+            "purpose" => Purpose::from_text(&text).text,
+            "releasable_to" | "country" | "to" => self.member(&text).to_owned(),
+            "date" | "at" | "until" => match text.parse() {
+                Ok(instant) => self.end(Some(instant)),
+                Err(_) => self.written_date(&text),
+            },
+            _ => self.known_term(group, &text).map_or(text, str::to_owned),
+        }
     }
 
     /// The title of a request for the onward release of the record with this title.

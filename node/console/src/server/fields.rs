@@ -19,6 +19,16 @@ impl Fields {
         Self::of(form_urlencoded::parse(encoded).map(|(name, value)| (name.into_owned(), value.into_owned())))
     }
 
+    /// Reads `multipart/form-data`. A file is a field with its text.
+    pub(crate) async fn read_parts(form: Vec<u8>, boundary: String) -> Result<Self, multer::Error> {
+        let mut parts = multer::Multipart::new(futures::stream::iter([Ok::<_, multer::Error>(form)]), boundary);
+        let mut fields = Vec::new();
+        while let Some(part) = parts.next_field().await? {
+            fields.push((part.name().unwrap_or_default().to_owned(), part.text().await?));
+        }
+        Ok(Self::of(fields))
+    }
+
     pub(crate) fn of(fields: impl IntoIterator<Item = (String, String)>) -> Self {
         let fields = fields.into_iter().take(Self::MAX);
         let all = Vec::from_iter(fields.map(|(name, value)| (name, value.replace("\r\n", "\n"))));

@@ -131,7 +131,7 @@ async fn admit(shared: &ConsoleState, request: Request) -> Result<Request, Respo
     } else {
         (cookie(&shared.cookie_name()).and_then(|id| shared.sign_in.session(id, Moment::now())), None)
     };
-    let form = if is_form { Some(read_form(body, language).await?) } else { None };
+    let form = if is_form { Some(read_form(&parts.headers, body, language).await?) } else { None };
     if session.is_none() && !OPEN.contains(&path.as_str()) {
         return Err(Notice::SignedOut { is_demonstration: shared.is_demonstration(), path, form }.answer(language));
     }
@@ -140,9 +140,13 @@ async fn admit(shared: &ConsoleState, request: Request) -> Result<Request, Respo
     Ok(Request::from_parts(parts, Body::empty()))
 }
 
-async fn read_form(body: Body, language: Language) -> Result<Fields, Response> {
+async fn read_form(headers: &HeaderMap, body: Body, language: Language) -> Result<Fields, Response> {
+    let boundary = headers.get(header::CONTENT_TYPE).and_then(|kind| multer::parse_boundary(kind.to_str().ok()?).ok());
     match tokio::time::timeout(FORM_TIMEOUT, read_within_limit(body)).await {
-        Ok(Ok(Some(form))) => Ok(Fields::read(&form)),
+        Ok(Ok(Some(form))) => match boundary {
+            Some(boundary) => Fields::read_parts(form, boundary).await.map_err(|_| Notice::Incomplete.answer(language)),
+            None => Ok(Fields::read(&form)),
+        },
         Ok(Ok(None)) => Err(Notice::TooLong.answer(language)),
         Ok(Err(_)) | Err(_) => Err(Notice::Incomplete.answer(language)),
     }

@@ -195,7 +195,10 @@ async fn a_form_that_is_too_long_is_read_to_its_end_and_the_answer_names_the_lim
         counter.fetch_add(1, std::sync::atomic::Ordering::Relaxed);
         Ok::<_, std::io::Error>(vec![b'a'; 1_000_000])
     });
-    let answer = read_form(Body::from_stream(futures::stream::iter(chunks)), Language::English).await.err().unwrap();
+    let answer = read_form(&HeaderMap::new(), Body::from_stream(futures::stream::iter(chunks)), Language::English)
+        .await
+        .err()
+        .unwrap();
     assert_eq!(answer.status(), StatusCode::PAYLOAD_TOO_LARGE);
     assert_eq!(sent.load(std::sync::atomic::Ordering::Relaxed), 30);
     let page = axum::body::to_bytes(answer.into_body(), usize::MAX).await.unwrap();

@@ -16,6 +16,8 @@ crate::words! {
         OpenQuestion = "open_question",
         /// A partner's concern about a proposal that has no ballot, unless the partner has supported it since.
         Concern = "concern",
+        /// A partner's support that came before the present version of the proposal was written.
+        EarlierSupport = "earlier_support",
         /// Any other opinion of a partner, or an answered question.
         Opinion = "opinion",
         /// A reply of the partner whose proposal it is.

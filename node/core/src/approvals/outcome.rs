@@ -108,6 +108,7 @@ crate::values::code::codes! {
         CopyRetained = "COPY_RETAINED" { record: RecordId },
         CopyNoLongerRetained = "COPY_NO_LONGER_RETAINED" { record: RecordId },
         CannotComply = "CANNOT_COMPLY" { originator: MemberId, record: RecordId },
+        AnsweredDestroyed = "ANSWERED_DESTROYED" { originator: MemberId, record: RecordId },
         Erased = "ERASED" { record: RecordId, remains: Vec<ErasureResidue> },
         /// `review` is the id of its approval.
         ReasonsErased = "REASONS_ERASED" { review: String, remains: Vec<ErasureResidue> },

@@ -8,6 +8,7 @@ pub mod key_history;
 mod loss;
 mod origin;
 mod quorum;
+pub mod readers;
 pub mod reconcile;
 pub mod review;
 pub mod routine;

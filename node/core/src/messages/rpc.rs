@@ -266,6 +266,9 @@ pub const RPCS: &[Rpc] = &[
     Rpc::for_people("AuditService/ListAuditedTitles", AUDITORS, ["read titles only, as an auditor", "lecture des seuls titres, pour le contrôle"]),
     Rpc::for_people("AuditService/SignOffReview", AUDITORS,
         ["asked to sign off a review", "demande de visa d’une revue"]).repeatable(),
+    Rpc::for_people("AuditService/LogReadersReport", AUDITORS,
+        ["made a report of readers for the originator", "établissement d’un relevé des lecteurs pour l’émetteur"])
+        .repeatable(),
     Rpc::for_people("AuditService/GetLastSignOff", AUDITORS,
         ["looked up the last review", "consultation de la dernière revue"]),
     Rpc::for_people("AuditService/GetAuditedBallots", AUDITORS,

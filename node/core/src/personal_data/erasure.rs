@@ -90,6 +90,23 @@ pub struct PlannedErasure {
     /// Whether the record has changed, has an obstacle, or is kept by a party. It is then not erased, and becomes a
     /// task.
     pub is_stopped: bool,
+    /// Why it is stopped, if the node says so. It is sent beside the JSON.
+    #[serde(skip)]
+    pub stop: Option<ErasureStop>,
+}
+
+crate::words! {
+    /// Why one of several records is not erased.
+    pub enum ErasureStop {
+        /// It has a newer version than the one that the author saw.
+        Changed = "changed",
+        /// It is in use, for example by a ballot or an approval.
+        InUse = "in_use",
+        /// A party has answered that a copy remains.
+        Kept = "kept",
+        /// It is in a dossier that the author of the request is not cleared for.
+        InDossier = "in_dossier",
+    }
 }
 
 impl ErasureResidue {

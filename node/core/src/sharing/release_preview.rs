@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::members::member::MemberId;
 use crate::records::record::RecordId;
+use crate::sharing::effective_time::EffectiveTime;
 use crate::sharing::obstacle::Obstacle;
 use crate::sharing::release::ReleaseLevel;
 use crate::values::code::{Code as _, RawCode};
@@ -26,13 +27,16 @@ pub struct ReleasePreview {
     /// Whether a new policy would show the partner more than it sees now. It is sent beside the JSON.
     #[serde(skip)]
     pub widens: Option<bool>,
+    /// From when a new policy would have that effect. It is sent beside the JSON.
+    #[serde(skip)]
+    pub from: Option<EffectiveTime>,
 }
 
 impl ReleasePreview {
     pub fn new(party: MemberId, record: RecordId, sees: Option<ReleaseLevel>, missing: &[Obstacle]) -> Self {
         let missing_codes = missing.iter().map(Obstacle::to_raw).collect();
         let missing = missing.iter().map(ToString::to_string).collect();
-        Self { party, record, sees, missing, missing_codes, widens: None }
+        Self { party, record, sees, missing, missing_codes, widens: None, from: None }
     }
 
     /// Joins the partners that see the same of a record, for the same reasons. Each group stands where its first partner did.
@@ -40,7 +44,8 @@ impl ReleasePreview {
         let mut groups: Vec<(Vec<MemberId>, &Self)> = Vec::new();
         let mut places = BTreeMap::new();
         for reached in all {
-            let place = *places.entry((reached.record, reached.sees, &reached.missing)).or_insert(groups.len());
+            let place =
+                *places.entry((reached.record, reached.sees, &reached.missing, reached.from)).or_insert(groups.len());
             match groups.get_mut(place) {
                 Some((parties, _)) => parties.push(reached.party),
                 None => groups.push((vec![reached.party], reached)),

@@ -12,7 +12,8 @@ use comity_core::sharing::share_terms::KnownTerms;
 use self::events::Event;
 use self::world::{Line, Noted, Policy, Sharing, Terms, Version, View, World, now, rule_end};
 use super::DeliveryInputs;
-use crate::comparison::{Comparison, EffectiveTime, compare, gains_by_share};
+use crate::comparison::{Comparison, compare, gains_by_share};
+use comity_core::sharing::effective_time::EffectiveTime;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Rule {

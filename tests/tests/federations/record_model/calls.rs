@@ -189,7 +189,7 @@ const EXEMPT_GROUPS: &[(&str, &str, &str)] = &[
     ("only auditors call it, and nobody is one here; the matrix calls it without a clearance", "Audit", "ListAuditedTitles"),
     ("they show the access log, which has only ids", "Audit",
         "ListAccessRecords WatchAccessRecords ReadAccessLeaves GetAccessCheckpoint CheckAccessLog ListArchivedSegments \
-         ListWitnessConflicts SignOffReview GetLastSignOff GetAuditedBallots ExportAccessLog"),
+         ListWitnessConflicts SignOffReview LogReadersReport GetLastSignOff GetAuditedBallots ExportAccessLog"),
     ("they show counts and the node's state", "Node",
         "GetNodeStatus ReportRefusedPage DeclareLoss ArchiveLog StartUnconfirmed RotateStoreKey"),
     ("the two nodes make them, and people read the result", "Peer", "Exchange FetchRecalls AnswerRecall"),

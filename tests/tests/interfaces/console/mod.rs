@@ -28,6 +28,7 @@ mod personal_data;
 mod pins;
 mod policies;
 mod proposals;
+mod readers;
 mod records;
 mod refusals;
 mod relay;

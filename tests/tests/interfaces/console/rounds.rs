@@ -55,7 +55,8 @@ async fn a_round_needs_no_terminal() {
     let link = "subject.links[new].relation=commanded_by&subject.links[new].name=arven";
     let found = visitor.send(&details, &format!("{link}&then=search")).text;
     assert!(found.contains(&format!("value=\"{general}\"")), "{found}");
-    visitor.send(&details, &format!("{link}&subject.links[new].end={general}"));
+    let saved = visitor.send(&details, &format!("{link}&subject.links[new].end={general}")).text;
+    assert!(saved.contains("Saved: "), "{saved}");
 
     let page = format!("/incidents/{incident}");
     let offered = visitor.get(&page).text;
@@ -90,8 +91,8 @@ async fn a_round_needs_no_terminal() {
     assert!(saved.contains(&format!(r#""BOSK","{pilot}","consultation","asked","supports","proposer""#)), "{saved}");
     assert!(saved.contains("\n\"'=ARVEN\","), "{saved}");
 
-    for proposal in [&general, &pilot] {
-        let ballot = setup.table("FR", proposal).await;
+    // A link to a proposal that is listed already would get its number at the tabling.
+    for ballot in [setup.table("FR", &general).await, setup.table("FR", &pilot).await] {
         for state in ["FR", "DE"] {
             setup.vote(state, &ballot).await;
         }

@@ -576,6 +576,10 @@ impl Caller<'_> {
             }
             "AuditService/GetAuditedBallots" => v1::GetAuditedBallotsRequest { id: record }.encode_to_vec(),
             "AuditService/GetLastSignOff" => v1::GetLastSignOffRequest {}.encode_to_vec(),
+            "AuditService/LogReadersReport" => {
+                v1::LogReadersReportRequest { record, report_sha256: "11".repeat(32), ..Default::default() }
+                    .encode_to_vec()
+            }
             "AuditService/SignOffReview" => {
                 let (until, [root, report_sha256]) = (Some(Default::default()), ["00", "11"].map(|it| it.repeat(32)));
                 let review = Some(v1::Review { until, root, report_sha256, ..Default::default() });

@@ -5,6 +5,7 @@ use comity_client::changes::{Difference, differences};
 use comity_core::approvals::action::Action;
 use comity_core::approvals::approval::{Change, Details, RecordDetails};
 use comity_core::list::consolidated_text::Amendment;
+use comity_core::sharing::effective_time::EffectiveTime;
 use comity_core::sharing::release_preview::ReleasePreview;
 use comity_core::text::word_runs::differing_places;
 use comity_core::values::edtf::DateRange;
@@ -13,6 +14,7 @@ use comity_offline::page::{Page, Style};
 use serde_json::{Value, json};
 
 use crate::connection::session::Session;
+use crate::personal_data::erasure_residue;
 
 /// The fields of documents and measures that can hold dates.
 const DATES: [&str; 5] = ["birth_dates", "date", "from", "until", "ended"];
@@ -53,10 +55,14 @@ pub(super) fn show(page: &mut Page, details: &Details, is_pending: bool) -> Valu
     if !reaches.is_empty() || !parties.is_empty() {
         page.heading("Whom it reaches");
     }
-    for (parties, ReleasePreview { record, sees, missing, .. }) in ReleasePreview::grouped(&reaches) {
+    for (parties, ReleasePreview { record, sees, missing, from, .. }) in ReleasePreview::grouped(&reaches) {
         let sees = match sees {
             None => format!("NOTHING of {record}{}", missing.first().map(|why| format!(": {why}")).unwrap_or_default()),
             Some(sees) => crate::sharing::policy_preview::visibility_text(*record, *sees),
+        };
+        let sees = match from.filter(|from| *from != EffectiveTime::Now) {
+            Some(from) => format!("from {}: {sees}", crate::sharing::policy_preview::effective_time(from)),
+            None => sees,
         };
         let codes = member_codes::joined(&parties, ", ");
         if parties.len() <= CODES_IN_LABEL {
@@ -70,16 +76,15 @@ pub(super) fn show(page: &mut Page, details: &Details, is_pending: bool) -> Valu
         page.heading("What becomes of each record");
     }
     for planned in rest.erasures.drain(..) {
-        let fate =
-            crate::personal_data::erasure_residue::fate(&planned.parties, &planned.authorities, planned.is_stopped);
+        let fate = match planned.is_stopped {
+            true => erasure_residue::stop(planned.stop),
+            false => erasure_residue::conditions(&planned.parties, &planned.authorities),
+        };
         page.field("record", format!("{}: {fate}", planned.record));
     }
     if !rest.remains.is_empty() {
         page.heading("What the erasure does not remove");
-        page.fields(
-            "remains",
-            rest.remains.drain(..).filter_map(|remainder| crate::personal_data::erasure_residue::line(&remainder)),
-        );
+        page.fields("remains", rest.remains.drain(..).filter_map(|remainder| erasure_residue::line(&remainder)));
     }
     rest.records.iter_mut().for_each(upgrade);
     let mut rest = with_dates_in_words(json!(rest));

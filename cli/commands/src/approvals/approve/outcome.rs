@@ -130,6 +130,7 @@ fn after(id: &ApprovalId, outcome: &Outcome) -> Option<String> {
         | Outcome::CopyRetained { .. }
         | Outcome::CopyNoLongerRetained { .. }
         | Outcome::CannotComply { .. }
+        | Outcome::AnsweredDestroyed { .. }
         | Outcome::SetCarriedOut { .. }
         | Outcome::PolicyApplied { .. }
         | Outcome::PoliciesApplied { .. }

@@ -1,14 +1,10 @@
 //! Simulates and applies one policy for several partners.
 
-use comity_client::Coded;
-use comity_client::answer::PoliciesRequest;
+use comity_client::answer::{PoliciesPreview, PoliciesRequest};
 use comity_core::MemberId;
-use comity_core::approvals::approval::CautionCode;
 use comity_core::members::party_group::PartyOrGroup;
-use comity_core::sharing::policy_preview::PolicyPreview;
 use comity_offline::failure::Failure;
 use comity_offline::page::{Page, Style};
-use serde::Serialize;
 
 use super::file::{COMMENT, read_policy};
 use crate::approvals::approve;
@@ -35,7 +31,9 @@ pub(super) async fn simulate(session: &mut Session<'_>, parties: Vec<PartyOrGrou
     let text = without_version_line(&read_policy(file)?, COMMENT).document;
     let request = PoliciesRequest { parties, text };
     let view = preview(session, &request, file).await?;
-    session.output.show(&view, |style| page(style, &view))?;
+    session
+        .output
+        .show(&view, |style| page(style, &view) + &policy_preview::changes(style, &view.changes, view.unnamed))?;
     crate::approvals::approve::warnings::caution(session, &view.cautions);
     let parties = as_argument(&request.parties);
     session.output.note(&format!("nothing was applied\nnext:  comity policy apply --party {parties} {file}"));
@@ -61,14 +59,12 @@ pub(super) async fn apply(session: &mut Session<'_>, parties: Vec<PartyOrGroup>,
     approve::report_pending(session, &node, approval, |_| false).await
 }
 
-async fn preview(session: &mut Session<'_>, request: &PoliciesRequest, file: &str) -> Result<PreviewsView, Failure> {
+async fn preview(session: &mut Session<'_>, request: &PoliciesRequest, file: &str) -> Result<PoliciesPreview, Failure> {
     // The node expands the groups itself. This says who is left out.
     party_groups::expand_for_policy(session, &request.parties).await?;
     let node = session.node_for_long().await?;
     session.output.working("checking what each partner would see");
-    let refused = |error| call_context(request, file).refused(error);
-    let (previews, cautions) = request.preview(&node).await.map_err(refused)?;
-    Ok(PreviewsView { previews, cautions })
+    request.preview(&node).await.map_err(|error| call_context(request, file).refused(error))
 }
 
 fn call_context(request: &PoliciesRequest, file: &str) -> CallContext {
@@ -76,15 +72,8 @@ fn call_context(request: &PoliciesRequest, file: &str) -> CallContext {
     CallContext::about(format!("policy for {parties}"), format!("comity policy check --party {parties} {file}"))
 }
 
-fn page(style: &Style, view: &PreviewsView) -> String {
+fn page(style: &Style, view: &PoliciesPreview) -> String {
     let mut page = Page::new(style);
     policy_preview::show(&mut page, &view.previews);
     page.finish()
-}
-
-#[derive(Debug, Clone, Serialize)]
-struct PreviewsView {
-    previews: Vec<PolicyPreview>,
-    /// What does not change at once, and the last copies that it ends.
-    cautions: Vec<Coded<CautionCode>>,
 }

@@ -6,7 +6,6 @@ use comity_core::sharing::obstacle::Obstacle;
 use comity_core::{MemberId, RecordId, RecordKind, Role};
 use comity_offline::exit::Exit;
 use comity_offline::failure::Failure;
-use comity_offline::member_codes::banner_in_cell;
 use comity_offline::page::{Page, Style, clean, table};
 use serde_json::Value;
 
@@ -14,7 +13,7 @@ use super::file::read_policy;
 use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 use crate::records::show_command;
-use crate::sharing::party_groups;
+use crate::sharing::{party_groups, policy_preview};
 
 /// Examples of test cases.
 pub(super) const CASES_EXAMPLE: &str = include_str!("cases.yaml");
@@ -174,24 +173,12 @@ pub(super) async fn simulate(session: &mut Session<'_>, party: MemberId, file: &
             view.considered
         );
         if !view.changes.is_empty() {
-            let rows = view.changes.iter().map(|c| {
-                vec![
-                    c.record.to_string(),
-                    banner_in_cell(&c.banner),
-                    c.before.to_string(),
-                    c.after.to_string(),
-                    c.because.join(", "),
-                ]
-            });
-            text.push_str("\n\n");
-            text.push_str(&table(style, &["RECORD", "MARKING", "NOW", "THEN", "REASON"], rows.collect()));
+            text.push('\n');
+            text.push_str(&policy_preview::changes(style, &view.changes, view.unnamed));
         }
         text
     })?;
     crate::approvals::approve::warnings::caution(session, &view.cautions);
-    if view.unnamed > 0 {
-        session.output.note(&format!("counted and not named here: {}", counted(view.unnamed, "change")));
-    }
     session.output.note(&format!("nothing was applied\nnext:  comity policy apply --party {party} {file}"));
     Ok(())
 }

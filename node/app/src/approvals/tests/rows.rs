@@ -267,7 +267,7 @@ pub(super) async fn ask(node: &TestNode, row: Row, scene: &Scene) -> Result<Appr
         Row::RecallLost => node.recalls.request_recall_of_lost(author, scene.other, "It is lost.".into()).await,
         Row::Retain => node.recalls.request_retention(author, copy(), Some("A court's order.".into())).await,
         Row::CannotComply => {
-            node.recalls.request_cannot_comply_answer(author, scene.other.unwrap(), "It is printed.".into()).await
+            node.recalls.request_cannot_comply_answer(author, scene.other.unwrap(), Some("It is printed.".into())).await
         }
         Row::Erasure => node.recalls.request_erasure(author, record(), "A mistake.".into(), [].into()).await,
         Row::Erasures => node.recalls.request_erasures(author, &[record()].into(), "A mistake.".into()).await,

@@ -252,6 +252,7 @@ fn kind_of_message(conversation: &Conversation, record: &RecordView) -> Option<B
         _ if !is_opinion(record) => None,
         _ if conversation.open_questions.contains(&record.id()) => Some(BackgroundKind::OpenQuestion),
         RecordView::Own(_) => None,
+        _ if conversation.earlier_support.contains(&record.id()) => Some(BackgroundKind::EarlierSupport),
         RecordView::Received(_) if role(record) == MessageRole::Reply => Some(BackgroundKind::Reply),
         RecordView::Received(_) => Some(BackgroundKind::Opinion),
     }
@@ -260,7 +261,11 @@ fn kind_of_message(conversation: &Conversation, record: &RecordView) -> Option<B
 const fn group(kind: BackgroundKind) -> u8 {
     match kind {
         BackgroundKind::NewEvidence | BackgroundKind::Evidence => 0,
-        BackgroundKind::OpenQuestion | BackgroundKind::Concern | BackgroundKind::Opinion | BackgroundKind::Reply => 1,
+        BackgroundKind::OpenQuestion
+        | BackgroundKind::Concern
+        | BackgroundKind::EarlierSupport
+        | BackgroundKind::Opinion
+        | BackgroundKind::Reply => 1,
         BackgroundKind::DelistingRequest | BackgroundKind::RefusedRequest | BackgroundKind::Unknown => 2,
     }
 }

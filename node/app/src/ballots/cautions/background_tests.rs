@@ -66,6 +66,17 @@ async fn a_tabling_needs_attention_for_a_partners_evidence_and_an_open_question_
 }
 
 #[tokio::test]
+async fn support_is_called_earlier_after_an_edit() {
+    let node = node().await;
+    let proposal = shared(&node, "restricted").await;
+    let opinion = json!({"about": proposal, "stance": "support"});
+    let support = received(&node, RecordKind::Opinion, "restricted", opinion).await;
+    node.edit(proposal, &crate::test_node::proposal("Another title")).await;
+    let found = background(&node, &operator(), CaseId::Proposal(proposal)).await;
+    assert_eq!(found, [(support, BackgroundKind::EarlierSupport)]);
+}
+
+#[tokio::test]
 async fn a_refusal_to_delist_has_the_evidence_and_the_request_of_its_entry() {
     let node = node().await;
     let (_, entry) = listed(&node).await;

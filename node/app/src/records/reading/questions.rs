@@ -22,6 +22,8 @@ use crate::records::view::{OwnRecord, RecordView};
 pub struct Conversation {
     pub messages: Vec<(Message, MessageRole)>,
     pub open_questions: BTreeSet<RecordId>,
+    /// The support that was written or received before the present version of the proposal.
+    pub earlier_support: BTreeSet<RecordId>,
     /// Also requests for delisting and their refusals, and own messages that are not approved.
     pub(crate) records: Vec<RecordView>,
 }
@@ -63,6 +65,12 @@ pub(crate) fn received_stance(record: &RecordView) -> Option<Stance> {
     let RecordView::Received(copy) = record else { return None };
     let ReadBody::Opinion(opinion) = copy.body.clone()?.upgraded() else { return None };
     (opinion.about.originator() != copy.record.originator()).then_some(opinion.stance)
+}
+
+/// Whether it is a member's support for a proposal of another member.
+fn is_support(record: &RecordView) -> bool {
+    let Some(ReadBody::Opinion(opinion)) = record.body().map(ReadBody::upgraded) else { return false };
+    opinion.stance.is_support() && opinion.about.originator() != record.id().originator()
 }
 
 pub(crate) fn covering_note(record: &RecordView) -> Option<CoveringNote> {
@@ -113,10 +121,15 @@ impl RecordReader {
             of_proposal.records.push(record);
         }
         for (proposal, of_proposal) in &mut found {
-            if of_proposal.messages.iter().any(|(_, role)| *role == MessageRole::Question) {
-                let held = self.visible_if_any(person, *proposal).await?;
-                of_proposal.open_questions = open_questions(&of_proposal.messages, held.as_ref());
+            let has_question = of_proposal.messages.iter().any(|(_, role)| *role == MessageRole::Question);
+            let support = Vec::from_iter(of_proposal.records.iter().filter(|record| is_support(record)));
+            if !has_question && support.is_empty() {
+                continue;
             }
+            let held = self.visible_if_any(person, *proposal).await?;
+            let is_earlier = |record: &&RecordView| held.as_ref().is_some_and(|held| record.time() < held.time());
+            of_proposal.earlier_support = support.into_iter().filter(is_earlier).map(RecordView::id).collect();
+            of_proposal.open_questions = open_questions(&of_proposal.messages, held.as_ref());
         }
         Ok(found)
     }

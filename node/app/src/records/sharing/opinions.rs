@@ -64,3 +64,27 @@ fn only_originator(proposals: &BTreeSet<RecordId>) -> Result<MemberId, Violation
         _ => Err(Violations::one("also_about", FieldProblem::none_or_too_many(proposals.len(), SHARE_MAX_RECORDS))),
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use comity_core::testing::{member, proposal_id};
+
+    use super::*;
+    use crate::recalls::take_back_tests::node;
+    use crate::test_node::{operator, proposal};
+
+    #[tokio::test]
+    async fn support_that_waits_lapses_with_a_new_version_of_its_proposal_and_a_concern_does_not() {
+        for (stance, lapses) in [(Stance::Support, true), (Stance::Concern, false)] {
+            let node = node().await;
+            let about = proposal_id(member("DE"), 1);
+            let text = |title| proposal(title).replace(r#""DE","CA""#, r#""FR""#);
+            node.receive(about, Some(&text("First"))).await;
+            let request =
+                node.records.sharing.request_opinion(&operator(), [about].into(), stance, Some("So.".into())).await;
+            let id = node.approvals.ask(request.unwrap()).await.unwrap().approval.id;
+            node.receive(about, Some(&text("Second"))).await;
+            assert_eq!(node.approvals.approval(&operator(), &id).await.unwrap().lapse.is_some(), lapses, "{stance}");
+        }
+    }
+}

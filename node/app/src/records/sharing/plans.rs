@@ -39,6 +39,9 @@ impl RecordSharing {
         };
         for row in self.rows_that_may_leave(&share.records).await? {
             self.editor.check_links_to_proposals(Some(row.id), &row.document, parties).await?;
+            if context.is_open() {
+                self.ensure_support_is_for_present_text(&row).await?;
+            }
             self.ensure_refusal_is_true(row)?;
         }
         self.ensure_no_later_decision(context, &share).await?;

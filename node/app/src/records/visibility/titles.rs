@@ -25,7 +25,8 @@ impl RecordVisibility {
     /// The titles of those of these records that this node holds and that the person may read. An auditor with the right to titles
     /// gets those that they could read as an operator. They are in the order of their ids.
     ///
-    /// INVARIANT: a withdrawn or recalled record has no title, like one that is hidden or does not exist.
+    /// INVARIANT: a withdrawn or recalled record has no title, like one that is hidden or does not exist. Only an auditor
+    /// gets that of an own one, because those are the records whose readers matter most.
     ///
     /// # Errors
     /// The store cannot be read.
@@ -37,7 +38,9 @@ impl RecordVisibility {
         let (own, received): (Vec<_>, Vec<_>) =
             ids.into_iter().partition(|id| id.originator() == self.members.member());
         let rows = self.visible_rows(&reader, &own).await?.into_values();
-        let is_held = |row: &StoredRecord| row.recalled.is_none() && row.state != RecordState::Withdrawn;
+        let is_held = |row: &StoredRecord| {
+            person.role() == Role::Auditor || (row.recalled.is_none() && row.state != RecordState::Withdrawn)
+        };
         let of_row = |row: StoredRecord| RecordTitle {
             id: row.id,
             english: row.document.title(),

@@ -11,7 +11,7 @@ texts! { pub(crate) struct PartWords {
     next_page: "Next page", "Page suivante";
     first_page: "Back to the first page", "Retour à la première page";
     search: "Search", "Rechercher";
-    more: "{}, more", "{}, précisions";
+    more: "{} (details)", "{} (précisions)";
     save: "Download the whole table (CSV)", "Télécharger le tableau complet (CSV)";
     stages: "Stages", "Étapes";
     stage_done: "completed", "étape terminée";

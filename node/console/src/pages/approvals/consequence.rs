@@ -41,7 +41,9 @@ texts! { struct Words {
         autres partenaires conservent les leurs, et les documents pourront être partagés de nouveau.";
     retain: "if you approve, your node keeps its copy even if the record is withdrawn or recalled. The originator reads your reason only if it recalls the record.", "si vous approuvez, votre nœud conserve sa copie même en cas de retrait ou de rappel du document. L’émetteur ne prend connaissance de votre motif qu’en cas de rappel.";
     stop_retaining: "if you approve, the copy is no longer protected. Whatever the originator has replaced, withdrawn or recalled is destroyed immediately, which cannot be undone.", "si vous approuvez, la copie n’est plus protégée. Ce que l’émetteur a remplacé, retiré ou rappelé est détruit immédiatement et définitivement.";
-    cannot_comply: "if you approve, this reply and its reason are sent immediately to the originator. This cannot be undone.", "si vous approuvez, cette réponse et son motif sont transmis immédiatement à l’émetteur. Cette décision est irrévocable.";
+    cannot_comply: "if you approve, this reply and its reason are sent immediately to the originator.", "si vous approuvez, cette réponse et son motif sont transmis immédiatement à l’émetteur.";
+    answer_destroyed: "if you approve, the originator is told that no copy remains with your ministry.",
+        "si vous approuvez, l’émetteur est informé qu’aucune copie ne subsiste dans votre ministère.";
     policy: "if you approve, the new policy for {} applies immediately, including to records that are already shared, even those above your clearance, which are not shown. It can be changed again, but what has been sent may already have been read.", "si vous approuvez, la nouvelle politique pour {} s’applique immédiatement, y compris aux documents déjà partagés, même à ceux que votre habilitation ne permet pas d’afficher. Elle pourra être modifiée, mais ce qui aura été transmis aura peut-être déjà été lu.";
     policies: "if you approve, this text immediately replaces the whole policy for {}, and applies to records that are already shared, even those above your clearance, which are not shown. It can be changed again, but what has been sent may already have been read.", "si vous approuvez, ce texte remplace immédiatement toute la politique pour {}, et s’applique aux documents déjà partagés, même à ceux que votre habilitation ne permet pas d’afficher. Il pourra être modifié, mais ce qui aura été transmis aura peut-être déjà été lu.";
     set_table: "if you approve, every item that is not struck out is sent immediately to all states, each as its own ballot. A ballot can be withdrawn later, but may already have been read.", "si vous approuvez, chaque élément non écarté est transmis immédiatement à tous les États et fait l’objet d’un scrutin distinct. Il pourra être retiré, mais aura peut-être déjà été lu.";
@@ -132,6 +134,7 @@ pub(super) fn sentence(language: Language, title: &str, details: Option<&Details
         ActKind::RetainCopy => words.retain.to_owned(),
         ActKind::StopRetainingCopy => words.stop_retaining.to_owned(),
         ActKind::CannotComply => words.cannot_comply.to_owned(),
+        ActKind::AnswerDestroyed => words.answer_destroyed.to_owned(),
     }
 }
 

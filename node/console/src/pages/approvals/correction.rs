@@ -5,7 +5,6 @@ use comity_core::records::proposal::Proposal;
 use comity_core::{RecordId, RecordKind};
 use serde_json::{Value, json};
 
-use super::documents::value_in_words;
 use crate::language::Language;
 use crate::layout::parts::Change;
 use crate::list::text_change::TextChange;
@@ -37,7 +36,7 @@ pub(super) fn change(
 
 fn in_words(language: Language, Difference { path, before, after }: Difference) -> Difference {
     let group = path.rsplit('.').next().unwrap_or_default();
-    let worded = |values: Vec<String>| values.into_iter().map(|it| value_in_words(language, group, it)).collect();
+    let worded = |values: Vec<String>| values.into_iter().map(|it| language.value_in_words(group, it)).collect();
     Difference { before: worded(before), after: worded(after), path }
 }
 

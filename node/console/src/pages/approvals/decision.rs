@@ -34,11 +34,11 @@ texts! { struct Words {
         "en l’état, rien ne sera exécuté même si vous approuvez, pour le motif indiqué plus haut.";
     send: "Confirm decision", "Confirmer la décision";
     own: "You made this request, so a colleague must decide on it.", "Vous êtes l’auteur de cette demande : il revient à un collègue de se prononcer.";
-    withdraw: "the request can no longer be approved, and nothing is carried out. You can make it again later.", "la demande ne pourra plus être approuvée et rien ne sera exécuté. Vous pourrez la présenter de nouveau.";
-    withdraw_correction: "the request can no longer be approved, and its new text is deleted. Copy that first if you \
-        want to request it again.",
-        "la demande ne pourra plus être approuvée et son nouveau texte sera supprimé. Copiez-le d’abord si vous \
-        souhaitez la présenter de nouveau.";
+    withdraw: "if you withdraw the request, nobody can approve it, and nothing is carried out. You can make it again later.", "si vous retirez la demande, elle ne pourra plus être approuvée et rien ne sera exécuté. Vous pourrez la présenter de nouveau.";
+    withdraw_correction: "if you withdraw the request, nobody can approve it, and its new text is deleted. Copy that \
+        first if you want to request it again.",
+        "si vous retirez la demande, elle ne pourra plus être approuvée et son nouveau texte sera supprimé. Copiez-le \
+        d’abord si vous souhaitez la présenter de nouveau.";
     withdraw_button: "Withdraw the request", "Retirer la demande";
     no_key: "Your ministry requires your personal signature for this, but the console has no signing key for you. Ask your administrator for one, then reopen this page or run:", "Votre ministère exige ici votre signature personnelle, mais la console ne dispose d’aucune clé de signature à votre nom. Demandez-en une à votre administrateur, puis rouvrez cette page ou lancez :";
     sign_elsewhere: "Your ministry requires your personal signature to approve this, and the node cannot sign for you. Open this request on the computer that holds your signing key, with:", "Votre ministère exige votre signature personnelle pour cette approbation, et le nœud ne peut pas signer à votre place. Ouvrez cette demande sur l’ordinateur qui détient votre clé de signature, avec :";

@@ -1,7 +1,7 @@
 //! The records of an approval that are not shown as a case: opinions, delisting requests, evidence, incidents and others.
 
 use comity_core::approvals::approval::RecordDetails;
-use comity_core::records::document::{Document, Purpose, ReadBody, Stance};
+use comity_core::records::document::{Document, ReadBody, Stance};
 use comity_core::{Marking, MemberId, RecordId, RecordKind};
 
 use super::withheld::{self, SentToParties};
@@ -127,32 +127,15 @@ pub(super) fn section(
     Some((language.term("record", kind.as_str()), facts))
 }
 
-/// Replaces the codes in a fact by words.
+/// Replaces the codes in a fact by words, and links it to the proposal that it names.
 fn in_words(language: Language, mut fact: Fact) -> Fact {
-    let names = fact.field_names();
-    let group = names.last().map(String::as_str).unwrap_or_default();
-    for value in &mut fact.values {
-        let text = std::mem::take(&mut value.text);
-        if group == "about" && text.parse::<RecordId>().is_ok_and(|id| id.kind() == RecordKind::Proposal) {
-            value.to = format!("/proposals/{text}");
+    if fact.field_names().last().is_some_and(|name| name == "about") {
+        let is_proposal = |text: &str| text.parse::<RecordId>().is_ok_and(|id| id.kind() == RecordKind::Proposal);
+        for value in fact.values.iter_mut().filter(|value| is_proposal(&value.text)) {
+            value.to = format!("/proposals/{}", value.text);
         }
-        value.text = value_in_words(language, group, text);
     }
-    fact.with_translated_label(language)
-}
-
-/// Replaces a code, a country or a date in the field `group` by words.
-pub(super) fn value_in_words(language: Language, group: &str, text: String) -> String {
-    match group {
-        // The title of the approval names the use.
-        "purpose" => Purpose::from_text(&text).text,
-        "releasable_to" | "country" | "to" => language.member(&text).to_owned(),
-        "date" | "at" | "until" => match text.parse() {
-            Ok(instant) => language.end(Some(instant)),
-            Err(_) => language.written_date(&text),
-        },
-        _ => language.known_term(group, &text).map_or(text, str::to_owned),
-    }
+    language.fact_in_words(fact)
 }
 
 #[cfg(test)]

@@ -85,6 +85,8 @@ texts! { struct Words {
     retained: "The copy of {} is retained.", "La copie de {} est conservée.";
     not_retained: "The copy of {} is no longer retained: it is destroyed if it is recalled.", "La copie de {} n’est plus conservée : elle est détruite en cas de rappel.";
     cannot_comply: "Notice has been given {} that its recall of {} cannot be complied with.", "Il a été notifié {} que le rappel de {} ne peut pas être exécuté.";
+    answered_destroyed: "Notice has been given {} that the remaining copies of {} are destroyed.",
+        "Il a été notifié {} que les copies restantes de {} sont détruites.";
     policy: "Version {} of the policy for {} came into force.", "La version {} de la politique pour {} est entrée en vigueur.";
     copy_not_written: "Its copy on the node’s disk was not written: tell your administrator.", "Sa copie sur le disque du nœud n’a pas été écrite : prévenez votre administrateur.";
     policies: "The policy came into force for {}.", "La politique est entrée en vigueur pour {}.";
@@ -258,6 +260,9 @@ pub(super) fn sentences(language: Language, outcome: &Outcome) -> Vec<String> {
         }
         Outcome::CopyRetained { record } => one(words.retained, &[&record.to_string()]),
         Outcome::CopyNoLongerRetained { record } => one(words.not_retained, &[&record.to_string()]),
+        Outcome::AnsweredDestroyed { originator, record } => {
+            one(words.answered_destroyed, &[&language.to_state(originator.as_str()), &record.to_string()])
+        }
         Outcome::CannotComply { originator, record } => {
             one(words.cannot_comply, &[&language.to_state(originator.as_str()), &record.to_string()])
         }

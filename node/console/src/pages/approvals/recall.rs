@@ -81,7 +81,10 @@ pub(super) fn facts(language: Language, details: &Details) -> Vec<Fact> {
             let words = erasure_residue::Words::of(language);
             let fates = details.erasures.iter().map(|planned| {
                 let link = Cell::link(planned.record.to_string(), address_of(planned.record).unwrap_or_default());
-                link.note(language.fate(&planned.parties, &planned.authorities, planned.is_stopped))
+                link.note(match planned.is_stopped {
+                    true => language.erasure_stop(planned.stop),
+                    false => language.erasure_conditions(&planned.parties, &planned.authorities),
+                })
             });
             let remains = details.remains.iter().filter(|it| it.has_own_line()).map(|it| language.remainder(it));
             let facts = [

@@ -62,11 +62,10 @@ pub(super) fn stated_texts(language: Language, details: &Details) -> Vec<Fact> {
             | RecallAction::EraseMany(_)
             | RecallAction::EraseReasons { .. },
         ) => Vec::new(),
-        Action::Recall(RecallAction::HoldCopy { because, .. }) => {
+        Action::Recall(RecallAction::HoldCopy { because, .. } | RecallAction::CannotComply { because, .. }) => {
             because.iter().map(|text| fact("reason", text)).collect()
         }
-        Action::Recall(RecallAction::CannotComply { because: reason, .. })
-        | Action::Log(LogAction::DeclareLoss { reason, .. }) => vec![fact("reason", reason)],
+        Action::Log(LogAction::DeclareLoss { reason, .. }) => vec![fact("reason", reason)],
         // These are shown as a change.
         Action::Record(RecordAction::Custody { .. } | RecordAction::Correction(_))
         | Action::Pins(_)

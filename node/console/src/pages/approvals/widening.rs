@@ -5,6 +5,7 @@ use std::cmp::Reverse;
 use comity_client::answer::{Approval, Titles};
 use comity_core::approvals::action::{Action, PolicyAction};
 use comity_core::approvals::approval::Details;
+use comity_core::sharing::effective_time::EffectiveTime;
 use comity_core::sharing::release;
 use comity_core::{MemberId, RecordId};
 
@@ -40,6 +41,7 @@ texts! { pub(super) struct Words {
     marking: "Marking", "Marquage";
     sees: "What they will see", "Ce qu’ils verront";
     parties: "Partners", "Partenaires";
+    later: "Starting with: {}", "À compter de : {}";
     with_sources: "sources", "sources";
     in_words: "The policy in words", "La politique en clair";
     policy: "Policy", "Politique";
@@ -70,6 +72,8 @@ struct AffectedRecord {
     parties: Vec<MemberId>,
     /// `None` if the node does not say.
     widens: Option<bool>,
+    /// `None` if the node does not say.
+    from: Option<EffectiveTime>,
 }
 
 /// Whether the action is shown by [`Widening`].
@@ -137,7 +141,13 @@ impl Widening {
 fn affected_records(details: &Details) -> Vec<AffectedRecord> {
     let mut all = Vec::new();
     for it in &details.reaches {
-        all.push(AffectedRecord { record: it.record, sees: it.sees, parties: vec![it.party], widens: it.widens });
+        all.push(AffectedRecord {
+            record: it.record,
+            sees: it.sees,
+            parties: vec![it.party],
+            widens: it.widens,
+            from: it.from,
+        });
     }
     for it in details.gained.iter().flat_map(|gained| &gained.records) {
         all.push(AffectedRecord {
@@ -145,6 +155,7 @@ fn affected_records(details: &Details) -> Vec<AffectedRecord> {
             sees: Some(it.sees),
             parties: it.parties.clone(),
             widens: Some(true),
+            from: None,
         });
     }
     all.sort_by_key(|it| Reverse(it.sees));
@@ -154,6 +165,9 @@ fn affected_records(details: &Details) -> Vec<AffectedRecord> {
 fn row(language: Language, titles: &Titles, it: &AffectedRecord) -> Vec<Cell> {
     let (id, sees) = (it.record, partners::sees(language, it.record, it.sees.into()));
     let (kind, title) = (language.term("record", id.kind().as_str()), titles.of(id));
+    let later = it.from.filter(|from| *from != EffectiveTime::Now);
+    let later =
+        later.map(|from| fill(Words::of(language).later, &[&partners::effective_time(language, Some(from)).text]));
     vec![
         Cell::from(name_of(language, titles, id)).note(if title.is_some() { format!("{kind}, {id}") } else { kind }),
         Cell::marking(title.map_or("", |title| &title.banner)),
@@ -163,6 +177,6 @@ fn row(language: Language, titles: &Titles, it: &AffectedRecord) -> Vec<Cell> {
             }
             Some(release::ReleaseLevel::Read | release::ReleaseLevel::Discover) | None => Cell::from(sees),
         },
-        Cell::from(party_names(language, &it.parties)),
+        Cell::from(party_names(language, &it.parties)).note(later.unwrap_or_default()),
     ]
 }

@@ -1,22 +1,24 @@
 //! The page with an answer: the question, the table and the state of the proof.
 
-use std::collections::HashSet;
+use std::collections::{BTreeSet, HashSet};
 
 use askama::Template;
-use comity_client::accesses::{Access, Occurrences, Tally, Touch, UnsearchedParts, each, each_leaf};
+use comity_client::accesses::{Access, Occurrences, Tally, Touch, UnsearchedParts, each, each_leaf, is_unknown};
 use comity_client::answer::Titles;
+use comity_client::readers::Receivers;
 use comity_core::RecordId;
+use comity_core::audit::access::certificate::names_certificate;
 
 use super::proof::{self, Proof};
 use super::question::{self, Kind, Question};
 use super::readers::Reader;
 use super::rows::{self, Names};
-use super::unverified;
+use super::{reports, unverified};
 use crate::language::capitalised;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
 use crate::layout::page::PageContent;
-use crate::layout::parts::{Cell, Form, Item, Listing, Table};
+use crate::layout::parts::{Cell, Fact, Form, Item, Listing, Table};
 use crate::messages::problem::Problem;
 use crate::server::fields::address;
 use crate::server::request_context::RequestContext;
@@ -44,7 +46,9 @@ texts! { struct Words {
         "Ceux qui ont exporté ou suivi la liste entière n’apparaissent pas.";
     with_another: "If it is about another record, ask for that, too: its readers may have seen parts of this one.",
         "S’il porte sur un autre document, interrogez aussi celui-ci : ses lecteurs ont pu en voir des éléments.";
-    others: "Access to a partner’s copy is recorded in that partner’s own log.", "Les accès à la copie d’un partenaire sont consignés dans le journal de ce partenaire.";
+    unknown: "The log does not know this", "Le journal ne connaît pas cet élément";
+    check_spelling: "Check the number, or the name and the role. This does not show that nobody looked.",
+        "Vérifiez le numéro, ou le nom et le rôle. Cela ne prouve pas que personne n’a rien consulté.";
 } }
 
 #[derive(Template)]
@@ -63,6 +67,10 @@ struct Answer {
     /// The record that the question is about.
     record: Option<Cell>,
     listing: Listing,
+    /// Whether the log never had the person or the id.
+    is_unknown: bool,
+    /// The partners that have got it, and whose readers this log cannot know.
+    partners: Vec<Fact>,
     /// Whom the question is about, and its period.
     caption: String,
     /// To the details, if they are not shown, and to the file.
@@ -122,12 +130,31 @@ pub(super) async fn show(context: &RequestContext, kind: Kind) -> Result<PageCon
         question.watched.as_ref().filter(|it| it.is_shown_with_another()).map(|_| words.with_another.to_owned()),
         is_case.then(|| words.not_of_case.to_owned()),
         is_case.then(|| words.whole_list.to_owned()),
-        (kind == Kind::Record).then(|| words.others.to_owned()),
     ];
     let notes = rows::notes(language, &titles, unsearched).chain(notes.into_iter().flatten()).collect();
-    let record = record.map(|id| Cell { to: String::new(), ..rows::record(language, &titles, id) });
-    page.answer = Some(Answer { record, listing, caption, links, proof, notes });
+    let is_unknown = found.is_empty() && is_unknown_to_log(context, &question).await?;
+    let partners = match &question.watched {
+        Some(watched) => {
+            Receivers::of_all(context.node(), watched).await.map_err(|error| unverified::not_read(language, error))?
+        }
+        None => BTreeSet::new(),
+    };
+    let has_report = |id: &RecordId| id.originator() != context.person.member || !partners.is_empty();
+    links.extend(record.filter(has_report).map(|id| reports::link(context, id)));
+    let partners = reports::not_reported(language, partners);
+    let record =
+        record.filter(|_| !is_unknown).map(|id| Cell { to: String::new(), ..rows::record(language, &titles, id) });
+    page.answer = Some(Answer { record, listing, is_unknown, partners, caption, links, proof, notes });
     PageContent::new(kind.title(language), HighestMarking::of(titles.banners()), &page)
+}
+
+async fn is_unknown_to_log(context: &RequestContext, question: &Question) -> Result<bool, Problem> {
+    for filter in question.filters() {
+        if !is_unknown(context.node(), &filter).await? {
+            return Ok(false);
+        }
+    }
+    Ok(true)
 }
 
 /// The partner, person or record that a question is about. Empty for the others.
@@ -197,7 +224,8 @@ async fn find(
         unsearched = search.map_err(|error| unverified::not_read(context.language, error))?;
     }
     let mut rows: Vec<(Touch, Occurrences)> = tally.rows().map(|(touch, seen)| (touch.clone(), *seen)).collect();
-    rows.sort_by_key(|(_, seen)| seen.first_leaf);
+    // Keys and certificates come last, because an auditor looks for records first.
+    rows.sort_by_key(|(touch, seen)| (names_certificate(&touch.resource), seen.first_leaf));
     Ok((rows, unsearched, tally.left_out()))
 }
 

@@ -10,6 +10,7 @@ use comity_core::list::EntryId;
 use comity_core::members::pins::{PINS, PINS_APPLIED, PINS_FROM_FILE};
 use comity_core::messages::reason::Reason;
 use comity_core::messages::rpc::{RecordingRule, Rpc};
+use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, RecordId, Role, SpiffeId};
 
 use super::period::Period;
@@ -233,7 +234,8 @@ impl Question {
             None => self.watched.as_ref().map_or_else(|| access.touches(), |watched| watched.touches(access)),
         };
         let is_wanted = |touch: &Touch| self.reader.as_ref().is_none_or(|key| readers::keys_of(touch).contains(key));
-        touches.into_iter().filter_map(|touch| self.row(touch)).filter(is_wanted).collect()
+        let rows = touches.into_iter().filter_map(|touch| self.row(touch)).filter(is_wanted).collect();
+        if self.kind == Kind::Refused { without_hashes(rows) } else { rows }
     }
 
     fn row(&self, touch: Touch) -> Option<Touch> {
@@ -251,6 +253,21 @@ impl Question {
             Kind::Records | Kind::Person | Kind::Partner | Kind::Report => Some(touch),
         }
     }
+}
+
+/// The leaf of a refused call has every hash in its request, and each would look like a further refusal.
+fn without_hashes(rows: Vec<Touch>) -> Vec<Touch> {
+    let is_hash = |row: &Touch| is_any_hash(row) && row.resource.parse::<Hex32>().is_ok();
+    let (hashes, named): (Vec<Touch>, Vec<Touch>) = rows.into_iter().partition(is_hash);
+    if !named.is_empty() {
+        return named;
+    }
+    hashes.into_iter().take(1).map(|row| Touch { resource: String::new(), ..row }).collect()
+}
+
+/// Whether a hash in this row need not be a ballot's.
+pub(super) fn is_any_hash(touch: &Touch) -> bool {
+    touch.part == Part::Refused && !touch.action.starts_with("BallotService/")
 }
 
 /// Whether the row is of a change of the pinned keys, which names each key beside the document.

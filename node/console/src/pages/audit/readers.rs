@@ -4,6 +4,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use comity_client::accesses::{Occurrences, Part, Touch};
+use comity_core::sharing::recall::Answer;
 use comity_core::{Role, SpiffeId};
 
 /// The calls that show the content of a record to a person.
@@ -35,6 +36,8 @@ pub(super) struct Reader {
     pub(super) times: u64,
     /// Whether the last thing that a partner was sent is the withdrawal.
     pub(super) has_lost_it: bool,
+    /// Whether a partner's last answer to the recall is that it still has a copy.
+    pub(super) keeps_copy: bool,
     pub(super) was_refused: bool,
     /// Whether they also began a call of which the log has no end.
     pub(super) has_unfinished_call: bool,
@@ -57,14 +60,16 @@ impl Reader {
         let last = *rows.iter().max_by_key(|(_, seen)| seen.last_leaf)?;
         let sent = rows.iter().filter(|(touch, _)| matches!(touch.part, Part::Sent | Part::Withdrawn));
         let last_sent = sent.filter(|(touch, _)| touch.view != "public_part").max_by_key(|(_, seen)| seen.last_leaf);
+        let answers = rows.iter().filter_map(|(touch, seen)| Some((seen.last_leaf, touch.recall_answer()?)));
         Some(Self {
+            keeps_copy: answers.max_by_key(|(leaf, _)| *leaf).is_some_and(|(_, answer)| answer != Answer::Destroyed),
             authority: most.0.authority().filter(|it| key == authority_key(it)).map(str::to_owned),
             rows: [most, rows.first()?, last].map(Clone::clone),
             times: rows.iter().fold(0, |sum, (_, seen)| seen.times.saturating_add(sum)),
             has_lost_it: last_sent.is_some_and(|(touch, _)| touch.part == Part::Withdrawn),
             has_unfinished_call: most.0.part != Part::Unfinished
                 && rows.iter().any(|(touch, _)| touch.part == Part::Unfinished),
-            was_refused: most.0.part != Part::Refused && rows.iter().any(|(touch, _)| touch.part == Part::Refused),
+            was_refused: most.0.part != Part::Refused && rows.iter().any(|(touch, _)| touch.is_refused_request()),
             key,
         })
     }

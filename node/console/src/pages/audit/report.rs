@@ -92,6 +92,8 @@ texts! { struct Words {
         "Ce rapport ne peut pas être visé, car l’intégrité du journal n’est pas établie.";
     gap: "This report cannot be signed off, because the time between the last review and this period is not reviewed.",
         "Ce rapport ne peut pas être visé, car l’intervalle entre la dernière revue et cette période n’est pas revu.";
+    reviewed: "This period is already reviewed, so there is nothing to sign off.",
+        "Cette période a déjà été revue : il n’y a rien à viser.";
     signed: "You have signed off the review up to {}. It is entry {} of the log.",
         "Vous avez visé la revue jusqu’au {}. Il s’agit de l’entrée {} du journal.";
 } }
@@ -144,6 +146,9 @@ pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Proble
         Err(NotSignable::Gap(_)) => Err(words.gap),
         Err(NotSignable::NotAReport(_) | NotSignable::NotProven(_) | NotSignable::OtherFindings) => {
             Err(words.not_proven)
+        }
+        Ok(review) if report.previous.as_ref().is_some_and(|last| last.review.until >= review.until) => {
+            Err(words.reviewed)
         }
         Ok(review) => {
             let field = context.field(FINDINGS, words.your_findings).hint(words.findings_hint).rows(4);

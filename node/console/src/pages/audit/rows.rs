@@ -9,7 +9,7 @@ use comity_core::audit::access::review::{CHECKPOINT_PREFIX, REPORT_PREFIX};
 use comity_core::messages::rpc::Rpc;
 use comity_core::{RecordId, Role, SpiffeId};
 
-use super::question::{Kind, whole_id};
+use super::question::{Kind, is_any_hash, whole_id};
 use super::readers::Reader;
 use crate::language::Language;
 use crate::language::texts::{fill, texts};
@@ -25,6 +25,8 @@ texts! { struct Words {
     in_dossier: "got it in a dossier", "réception dans un dossier";
     written_by: "written by {}", "établi par {}";
     lost_since: "has lost access to it since", "accès retiré depuis";
+    copy_remains: "a copy remains after the recall", "une copie subsiste après le rappel";
+    number_only: "only its number", "son numéro seulement";
     began: "Beginning of the action “{}”", "Début de l’action « {} »";
     unfinished: "No recorded end: it may have taken effect", "Fin non consignée : l’action a pu prendre effet";
     also_unfinished: "also began an action with no recorded end", "a aussi commencé une action dont la fin n’est pas consignée";
@@ -32,7 +34,7 @@ texts! { struct Words {
     whole: "all of it", "l’intégralité";
     hash: "A checksum or a ballot number in the request", "Empreinte ou numéro de scrutin cité dans la demande";
     checkpoint: "Checkpoint", "Point de contrôle";
-    report: "Report of the review", "Rapport de la revue";
+    report: "An auditor’s report", "Rapport d’un auditeur";
     who: "Who", "Qui";
     group: "Group of partners {}", "Groupe de partenaires {}";
     what: "Item", "Objet";
@@ -122,10 +124,11 @@ pub(super) fn readers(names: &Names<'_>, caption: &str, readers: &[Reader], deta
         let sees = match most.view.as_str() {
             _ if most.part == Part::Refused => in_words(language, "view", NOTHING_SHOWN),
             _ if reader.has_read_all() => words.whole.to_owned(),
+            "" => words.number_only.to_owned(),
             view => in_words(language, "view", view),
         };
         let notes = [
-            reader.has_lost_it.then_some(words.lost_since),
+            reader.keeps_copy.then_some(words.copy_remains).or(reader.has_lost_it.then_some(words.lost_since)),
             reader.was_refused.then_some(words.also_refused),
             reader.has_unfinished_call.then_some(words.also_unfinished),
         ];
@@ -259,11 +262,6 @@ fn sees(language: Language, touch: &Touch) -> Cell {
 
 fn why(language: Language, touch: &Touch) -> Cell {
     in_words(language, "reason", &touch.reason).into()
-}
-
-/// Whether a hash in this row need not be a ballot's. The leaf of a refused call has every hash in its request.
-fn is_any_hash(touch: &Touch) -> bool {
-    touch.part == Part::Refused && !touch.action.starts_with("BallotService/")
 }
 
 /// The record or other object, with its number as a link to the question who saw it.

@@ -6,6 +6,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use comity_core::audit::access::certificate::{PRESENTED, Port};
+use comity_core::audit::access::readers::READERS_REPORTED;
 use comity_core::audit::access::review::{REVIEW, SIGNED_OFF};
 use comity_core::audit::access::{LOG_WRITTEN_AGAIN, PAGE_RECEIVED, PAGE_SENT, SEGMENT_ARCHIVED, TABLED};
 use comity_core::members::pins::{PINS, PINS_APPLIED, PINS_FROM_FILE, PinEvent};
@@ -130,7 +131,7 @@ fn every_name_in_the_access_log_has_a_translation() {
     add("action", actions.map(str::to_owned).into());
     add("action", ["peer", "operator"].map(|port| format!("handshake {port}")).into());
     add("action", Port::ALL.iter().map(|port| port.action().to_owned()).collect());
-    add("action", [PINS_APPLIED, PINS_FROM_FILE, SIGNED_OFF].map(str::to_owned).into());
+    add("action", [PINS_APPLIED, PINS_FROM_FILE, SIGNED_OFF, READERS_REPORTED].map(str::to_owned).into());
     add("resource", [PINS, REVIEW].map(str::to_owned).into());
     add(
         "view",

@@ -6,6 +6,7 @@ use comity_core::list::EntryId;
 use comity_core::list::entry_graph::EndStatus;
 
 use super::file::CaseFile;
+use crate::approvals::act::party_names;
 use crate::language::texts::{fill, texts};
 use crate::layout::parts::Cell;
 use crate::messages::problem::Problem;
@@ -21,6 +22,8 @@ texts! { struct Words {
     received: "Your ministry has not yet commented on this proposal. Commenting is optional.", "Votre ministère ne s’est pas encore exprimé sur cette proposition. Il n’y est pas tenu.";
     comment: "Ask a question or give an opinion", "Poser une question ou donner un avis";
     recalled: "The proposal has been recalled from everyone who received it.", "La proposition a été rappelée auprès de tous ses destinataires.";
+    copies_remain: "The proposal has been recalled. Copies remain with: {}.",
+        "La proposition a été rappelée. Des copies subsistent chez les partenaires suivants : {}.";
     see_recall: "View the status of the recall", "Suivre le rappel";
     no_measure: "Your state has no measure in force on this entry.", "Votre État n’a aucune mesure en vigueur au titre de cette inscription.";
     attach: "Record a national measure", "Enregistrer une mesure nationale";
@@ -86,7 +89,12 @@ fn on_proposal(context: &RequestContext, file: &CaseFile) -> Option<Advice> {
             Some(Advice::new(words.not_adopted, words.revise, page("/edit")))
         }
         ProposalStatus::Recalled => {
-            Some(Advice::new(words.recalled, words.see_recall, format!("/recalls/{}", record.id)).for_information())
+            let holders = Vec::from_iter(record.held_by.iter().map(|holder| holder.party));
+            let sentence = match holders.as_slice() {
+                [] => words.recalled.to_owned(),
+                holders => fill(words.copies_remain, &[&party_names(context.language, holders)]),
+            };
+            Some(Advice::new(sentence, words.see_recall, format!("/recalls/{}", record.id)).for_information())
         }
         ProposalStatus::Tabled { .. }
         | ProposalStatus::Adopted { .. }

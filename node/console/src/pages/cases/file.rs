@@ -21,7 +21,7 @@ use crate::server::request_context::RequestContext;
 #[derive(Default)]
 pub(super) struct CaseFile {
     pub(super) opened: Option<(Record, ProposalStatus)>,
-    /// A partner's proposal in the address, if the reader has only the opinions on it.
+    /// The proposal in the address, if the reader has only the opinions on it, such as after its erasure.
     pub(super) discussed: Option<RecordId>,
     /// The case's entry, with its text.
     pub(super) entry: Option<Entry>,
@@ -73,11 +73,8 @@ impl CaseFile {
         let entry = outline.entry;
         let latest = file.ballots.iter().rev().find_map(|ballot| ballot.proposal);
         let of_entry = file.entry.as_ref().or(entry.as_ref()).map(|entry| entry.proposal);
-        // An own proposal is missing only for a reader who is not cleared for it.
         let is_partners = |id: &RecordId| id.originator() != context.person.member;
-        if let (CaseId::Proposal(id), None) = (&id, &record)
-            && is_partners(id)
-        {
+        if let (CaseId::Proposal(id), None) = (&id, &record) {
             file.discussed = (!Box::pin(opinions(context, Some(*id))).await?.is_empty()).then_some(*id);
         }
         file.proposal = record.as_ref().map(|record| record.id).or(file.discussed).or(of_entry).or(latest);
@@ -102,7 +99,7 @@ impl CaseFile {
         let related = |kind| Box::pin(of_case(context, number.clone(), held, is_tabled, kind));
         (file.evidence, file.opinions, file.requests) = try_join!(
             related(RecordKind::Evidence),
-            Box::pin(opinions(context, held.or(file.proposal.filter(is_partners)))),
+            Box::pin(opinions(context, held.or(file.discussed).or(file.proposal.filter(is_partners)))),
             Box::pin(requests(context, file.entry.as_ref()))
         )?;
         if !file.evidence.is_empty() {

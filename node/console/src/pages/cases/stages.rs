@@ -31,7 +31,8 @@ pub(super) fn of(context: &RequestContext, file: &CaseFile) -> Stages {
     let (language, words) = (context.language, Words::of(context.language));
     let record = file.opened.as_ref().map(|(record, _)| record);
     let is_shared = !file.opinions.is_empty()
-        || record.is_some_and(|record| record.state == RecordState::Received || !record.all_shares.is_empty());
+        || record.is_some_and(|record| record.state == RecordState::Received || !record.all_shares.is_empty())
+        || record.is_some_and(|record| record.state != RecordState::Draft && record.was_released);
     // Consultation is optional, so it is shown as done only if the reader knows of one.
     let mut stages = vec![Stage::new(words.drafting, Done)];
     stages.extend(is_shared.then(|| Stage::new(words.consultation, Done)));

@@ -1,6 +1,7 @@
 //! Says in words what a partner sees.
 
 use comity_client::answer::AccessLevel;
+use comity_core::sharing::effective_time::EffectiveTime;
 use comity_core::{RecordId, RecordKind};
 
 use crate::language::Language;
@@ -9,6 +10,8 @@ use crate::layout::parts::Cell;
 
 texts! { struct Words {
     nothing: "nothing", "rien";
+    on_approval: "The approval", "L’approbation";
+    on_readmission: "Its readmission", "Sa réadmission";
     discover: "that it exists, and its marking", "son existence et son marquage";
     read: "the text, without its sources", "le texte, sans ses sources";
     read_sources: "the text with its sources", "le texte avec ses sources";
@@ -35,6 +38,16 @@ pub(crate) fn sees(language: Language, record: RecordId, level: AccessLevel) -> 
         AccessLevel::Unknown => words.unknown,
     };
     text.to_owned()
+}
+
+/// From when a change holds. Empty if the node does not say.
+pub(in crate::pages) fn effective_time(language: Language, from: Option<EffectiveTime>) -> Cell {
+    match from {
+        Some(EffectiveTime::Now) => Words::of(language).on_approval.into(),
+        Some(EffectiveTime::At(at)) => language.end(Some(at.to_jiff())).into(),
+        Some(EffectiveTime::OnReadmission) => Words::of(language).on_readmission.into(),
+        None => Cell::default(),
+    }
 }
 
 #[cfg(test)]

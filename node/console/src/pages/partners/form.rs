@@ -90,12 +90,12 @@ pub(super) fn offer(context: &RequestContext, in_force: Option<&Access>) -> Acce
     }
 }
 
-/// Writes an end: as a last day, or as a time if it is in the middle of a day.
+/// The last day before an end, in the time zone of this machine.
 fn format_end(language: Language, until: Timestamp) -> String {
     let local = until.to_jiff().to_zoned_datetime(time_zone::local());
     match local.date().yesterday() {
         Ok(last) if local.time() == Time::midnight() => language.day(last),
-        _ => until.to_string(),
+        _ => language.day(local.date()),
     }
 }
 

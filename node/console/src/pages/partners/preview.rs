@@ -4,9 +4,10 @@ use askama::Template;
 use comity_client::answer::{Policy, SimulatedChange, Simulation};
 
 use super::blocked::BlockedAnswers;
-use super::describe::{record, sees};
+use super::describe::{effective_time, record, sees};
 use super::form;
 use super::policy::{PartnerPolicy, ensure_officer};
+use crate::approvals::act::party_names;
 use crate::approvals::signatures;
 use crate::language::texts::{fill, texts};
 use crate::layout::marking::HighestMarking;
@@ -25,8 +26,10 @@ texts! { pub(super) struct Words {
     lost: "Access that would be lost or reduced", "Accès qui seraient retirés ou réduits";
     record: "Record", "Document";
     marking: "Marking", "Marquage";
-    sees_now: "Visible now", "Visible actuellement";
-    sees_then: "Visible afterwards", "Visible ensuite";
+    from: "Starting with", "À compter de";
+    sees_now: "Under the current policy", "Avec la politique actuelle";
+    sees_then: "Under the new policy", "Avec la nouvelle politique";
+    parties: "Partners", "Partenaires";
     same: "Of the shared records that you are cleared for, none would be gained or lost at once. The new policy also applies to records that you share later.", "Aucun des documents partagés que votre habilitation couvre ne serait communiqué ni retiré immédiatement. La nouvelle politique s’applique aussi à ceux que vous partagerez par la suite.";
     hidden: "Records above your clearance are neither shown nor counted. The policy applies to them too.",
         "Les documents que votre habilitation ne couvre pas ne sont ni affichés ni comptés. La politique s’y applique \
@@ -78,6 +81,36 @@ pub(super) fn ensure_unchanged(context: &RequestContext, version: &str) -> Resul
     }
 }
 
+/// The tables of the losses and of the gains. An empty one is left out.
+pub(super) fn listings(context: &RequestContext, changes: &[SimulatedChange]) -> Vec<Listing> {
+    let language = context.language;
+    let words = Words::of(language);
+    let is_for_several = changes.iter().any(|change| !change.parties.is_empty());
+    let mut columns = vec![words.record, words.marking, words.from, words.sees_now, words.sees_then];
+    columns.extend(is_for_several.then_some(words.parties));
+    let row = |change: &SimulatedChange| {
+        let mut cells = vec![
+            record(language, change.record),
+            Cell::marking(&change.banner),
+            effective_time(language, change.from),
+            sees(language, change.record, change.before).into(),
+            sees(language, change.record, change.after).into(),
+        ];
+        cells.extend(is_for_several.then(|| party_names(language, &change.parties).into()));
+        cells
+    };
+    let listing = |(key, caption, is_gain): (&'static str, &'static str, bool)| {
+        let rows = Vec::from_iter(changes.iter().filter(|it| (it.after > it.before) == is_gain).map(row));
+        (!rows.is_empty()).then(|| context.named_listing(key, Table::new(language, caption, &columns, rows)))
+    };
+    [("lost", words.lost, false), ("gained", words.gained, true)].into_iter().filter_map(listing).collect()
+}
+
+/// The sentence on the changes that are not listed. Empty if there are none.
+pub(super) fn further_changes(context: &RequestContext, unnamed: u64) -> String {
+    if unnamed > 0 { fill(Words::of(context.language).more, &[&unnamed.to_string()]) } else { String::new() }
+}
+
 pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Problem> {
     ensure_officer(context)?;
     let (language, words) = (context.language, Words::of(context.language));
@@ -94,22 +127,6 @@ pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Proble
         Some(blocked.remaining(language, &simulated.changes)).filter(|it| !it.is_empty() && simulated.unnamed == 0),
     );
     warnings.extend(cautions::in_full(language, &simulated.cautions));
-    let (gained, lost): (Vec<_>, Vec<_>) =
-        simulated.changes.into_iter().partition(|change| change.after > change.before);
-    let listing = |(key, caption, changes): (&'static str, &'static str, Vec<SimulatedChange>)| {
-        let rows = changes.iter().map(|change| {
-            let sees = |level| Cell::from(sees(language, change.record, level));
-            vec![
-                record(language, change.record),
-                Cell::marking(&change.banner),
-                sees(change.before),
-                sees(change.after),
-            ]
-        });
-        let columns = [words.record, words.marking, words.sees_now, words.sees_then];
-        (!changes.is_empty())
-            .then(|| context.named_listing(key, Table::new(language, caption, &columns, rows.collect())))
-    };
     let page = Preview {
         words,
         both: vec![
@@ -119,11 +136,8 @@ pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Proble
         both_id: context.field(VERSION, words.now).id,
         warnings,
         hand_written,
-        changes: [("lost", words.lost, lost), ("gained", words.gained, gained)]
-            .into_iter()
-            .filter_map(listing)
-            .collect(),
-        more: if simulated.unnamed > 0 { fill(words.more, &[&simulated.unnamed.to_string()]) } else { String::new() },
+        changes: listings(context, &simulated.changes),
+        more: further_changes(context, simulated.unnamed),
         back: Cell::link(words.back, form::address_of(&format!("{}/change", current.address()), &then)),
         ask: (current.kind.chosen() != Some(&then))
             .then(|| request_form(context, &then, current.version().to_string())),

@@ -46,6 +46,7 @@ texts! { struct Words {
         that were sent each.",
         "Le fichier contient toutes les versions conservées des documents cochés ({}) pour lesquelles vous êtes \
         habilité, et les partenaires qui ont reçu chacune d’elles.";
+    afterwards: "After you have saved the copy", "Une fois la copie enregistrée";
     include: "Also include", "Inclure également";
     sources: "The sources, and the authorities that have a dossier", "Les sources et les autorités détenant un dossier";
     copy_sentence: "the export is recorded for your auditors. A lawyer must still decide what to withhold.",
@@ -74,7 +75,10 @@ pub(super) async fn show_erasure(context: &RequestContext) -> Result<PageContent
     let fates = preview.records.iter().map(|planned| {
         let id = planned.record;
         let title = titles.of(id).map_or_else(|| id.to_string(), |it| format!("{} ({id})", language.title(&it.title)));
-        let fate = language.fate(&planned.parties, &planned.authorities, planned.is_stopped);
+        let fate = match planned.is_stopped {
+            true => language.erasure_stop(planned.stop),
+            false => language.erasure_conditions(&planned.parties, &planned.authorities),
+        };
         Cell::link(title, address_of(id).unwrap_or_default()).note(fate)
     });
     let obstacles = Vec::from_iter(preview.records.iter().filter_map(|planned| {
@@ -115,7 +119,13 @@ pub(super) fn show_copy(context: &RequestContext) -> Result<PageContent, Problem
     }
     let sources = context.choices("include", words.include, vec![Choice::new("sources", words.sources)]).many().into();
     let form = Some(form(context, &ids, sources, Confirm::new(context.language, words.copy_sentence, words.save)));
-    let page = RecordPage { lead: fill(words.copy_lead, &[&ids.len().to_string()]), form, ..RecordPage::default() };
+    let ticks = Vec::from_iter(ids.iter().map(|id| format!("{IDS}={id}"))).join("&");
+    let page = RecordPage {
+        lead: fill(words.copy_lead, &[&ids.len().to_string()]),
+        about: vec![Fact::new(words.afterwards, Cell::link(words.erasure, format!("/personal-data/erase?{ticks}")))],
+        form,
+        ..RecordPage::default()
+    };
     PageContent::new(words.copy, HighestMarking::default(), &page)
 }
 

@@ -29,6 +29,7 @@ texts! { pub(super) struct Words {
     only_existence: "(The text has not been released to you.)", "(Le texte ne vous a pas été communiqué.)";
     note: "covering note", "note d’accompagnement";
     answers: "reply", "réponse";
+    supported_earlier: "supported an earlier version", "soutien à une version antérieure";
     supports: "supports the proposal", "soutien à la proposition";
     co_sponsors: "would co-sponsor the proposal", "offre de coparrainage";
     asks: "question", "question";
@@ -188,6 +189,7 @@ async fn message(
         Some(ReadBody::Opinion(opinion)) if opinion.covering_note().is_some() => words.note,
         Some(ReadBody::Opinion(_)) if record.originator == proposer => words.answers,
         Some(ReadBody::Opinion(opinion)) => match opinion.stance {
+            _ if line.record.is_earlier_support => words.supported_earlier,
             Stance::Support => words.supports,
             Stance::CoSponsor => words.co_sponsors,
             Stance::Question => words.asks,

@@ -17,7 +17,9 @@ texts! { struct Words {
     title: "Recall of a record", "Rappel d’un document";
     complete_lead: "Every partner that received this record has confirmed that its node has destroyed it.", "Tous les partenaires ayant reçu ce document ont confirmé sa destruction par leur nœud.";
     awaited_lead: "Some partners have not yet replied. Their nodes receive the recall as soon as they connect to yours. If a partner remains unreachable, contact it through another channel.", "Certains partenaires n’ont pas encore répondu. Leur nœud reçoit le rappel dès qu’il se connecte au vôtre. Si un partenaire reste injoignable, contactez-le par un autre canal.";
-    remains_warning: "At least one partner has replied that a copy still exists. Read its reason below, and take the matter up with it directly if necessary.", "Au moins un partenaire a répondu qu’une copie subsiste. Consultez son motif ci-dessous et, au besoin, prenez directement contact avec lui.";
+    remains_warning: "At least one partner has replied that a copy still exists. Take the matter up with it directly if necessary.", "Au moins un partenaire a répondu qu’une copie subsiste. Au besoin, prenez directement contact avec lui.";
+    reason_erased: "Its reason is not kept, because the record has been erased. Ask the partner for it.",
+        "Son motif n’est pas conservé, le document ayant été effacé. Demandez-le au partenaire.";
     complete: "Destroyed by all partners", "Détruit par tous les partenaires";
     awaited: "Awaiting replies", "En attente de réponses";
     remains: "Copies remain", "Des copies subsistent";
@@ -36,14 +38,10 @@ texts! { struct Words {
     unreachable: "Unreachable", "Injoignable";
 } }
 
-fn has_copy(party: &RecallParty) -> bool {
-    party.has_answered() && party.state != RecallPartyState::Destroyed
-}
-
 pub(super) fn status(language: Language, recall: &Recall) -> Cell {
     let (words, all) = (Words::of(language), recall.parties.len());
     let answered = recall.parties.iter().filter(|party| party.has_answered()).count();
-    let tag = if recall.parties.iter().any(has_copy) || !recall.dossiers.is_empty() {
+    let tag = if recall.parties.iter().any(RecallParty::has_copy) || !recall.dossiers.is_empty() {
         Cell::tag(words.remains, Tone::Alarm)
     } else if answered < all {
         Cell::tag(words.awaited, Tone::Active)
@@ -60,7 +58,7 @@ pub(super) async fn show(context: &RequestContext, id: RecordId) -> Result<PageC
     // The reason has the marking of the recall, which is a record itself.
     let filter = RecordFilter { id_prefix: recall.id.to_string(), ..RecordFilter::of_kind(RecordKind::Recall) };
     let (marked, _) = Record::list(context.node(), &filter, 1).await?;
-    let has_copies = recall.parties.iter().any(has_copy);
+    let has_copies = recall.parties.iter().any(RecallParty::has_copy);
     let lead = match (recall.parties.iter().all(RecallParty::has_answered), has_copies) {
         (false, _) => words.awaited_lead,
         (true, false) if !recall.parties.is_empty() => words.complete_lead,
@@ -102,7 +100,7 @@ fn row(language: Language, party: &RecallParty) -> Vec<Cell> {
     let is_destroyed = party.state == RecallPartyState::Destroyed;
     vec![
         language.member(party.party.as_str()).into(),
-        Cell::tag(reply, tone).note(&party.reason),
+        Cell::tag(reply, tone).note(if party.is_reason_erased() { words.reason_erased } else { &party.reason }),
         party.answer_time.map(|at| language.time(Some(at))).unwrap_or_default().into(),
         if is_destroyed { party.backup_days.to_string().into() } else { Cell::default() },
     ]

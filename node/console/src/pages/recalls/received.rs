@@ -1,6 +1,7 @@
 //! A record that a partner recalled. The node has deleted its copy, and people must destroy others, such as printed ones.
 
-use comity_client::answer::{RecallAnswer, ReceivedRecall};
+use comity_client::answer::{Approval, ApprovalFilter, ApprovalState, RecallAnswer, ReceivedRecall};
+use comity_core::approvals::action::{ActKind, Action, RecallAction};
 use comity_core::messages::task::Tick;
 use comity_core::{RecordId, Role};
 
@@ -33,8 +34,21 @@ texts! { struct Words {
     only_if: "You need not reply. Use this form only if a copy is beyond your control, for example because it has been filed with a court.", "Vous n’avez pas à répondre. N’utilisez ce formulaire que si une copie échappe à votre contrôle, par exemple parce qu’elle a été versée à une procédure.";
     why: "What is beyond your control, and why?", "Qu’est-ce qui échappe à votre contrôle, et pourquoi ?";
     write: "Enter what is beyond your control, and why.", "Indiquez ce qui échappe à votre contrôle, et pourquoi.";
-    sentence: "once a second person in your ministry has approved it, this is sent {} as your reply. It cannot be undone.", "après l’approbation d’une seconde personne de votre ministère, cette réponse est transmise {}. Elle est irrévocable.";
+    sentence: "once a second person in your ministry has approved it, this is sent {} as your reply.", "après l’approbation d’une seconde personne de votre ministère, cette réponse est transmise {}.";
+    why_hint: "The originator’s node keeps this reason only until it erases the record. Tell the originator directly \
+        what it must know for longer.",
+        "Le nœud de l’émetteur ne conserve ce motif que jusqu’à l’effacement du document. Communiquez-lui directement \
+        ce qu’il doit savoir au-delà.";
+    once_destroyed: "Use this form once every copy that was beyond your control has been destroyed.",
+        "Utilisez ce formulaire une fois détruites toutes les copies qui échappaient à votre contrôle.";
+    destroyed_sentence: "once a second person in your ministry has approved it, the reply “Copy destroyed” is sent {}.",
+        "après l’approbation d’une seconde personne de votre ministère, la réponse « Copie détruite » est transmise {}.";
 } }
+
+/// The hidden field of the form that replaces "cannot comply" by "destroyed".
+const DESTROYED: &str = "destroyed";
+/// How many approvals about one recall are searched for its reason.
+const APPROVALS_MAX: usize = 100;
 
 /// By its own id, or by that of the record.
 pub(in crate::pages) async fn find(context: &RequestContext, id: RecordId) -> Result<Option<ReceivedRecall>, Problem> {
@@ -69,15 +83,46 @@ pub(super) async fn show(context: &RequestContext, id: RecordId) -> Result<PageC
     page.links.extend(tick::offer(context, Tick::PrintoutsDestroyed, recall.id.to_string()).await?);
     page.links.extend(tick::offer(context, Tick::CourtTold, recall.record.to_string()).await?);
     if is_operator && is_automatic(recall.answer) {
-        let reason = context.field("because", words.why).rows(4).into();
+        let reason = context.field("because", words.why).hint(words.why_hint).rows(4).into();
         let sentence = fill(words.sentence, &[&language.to_state(originator)]);
         let confirm = Confirm::new(language, sentence, common.request_approval);
         page.note = words.only_if.into();
         page.form = Some(CompleteForm::new(context.form(), vec![reason], confirm));
     }
-    let content = PageContent::new(fill(words.title, &[&language.the(originator)]), HighestMarking::default(), &page)?;
+    let mut marking = HighestMarking::default();
+    if recall.answer == RecallAnswer::CannotComply {
+        if let Some((reason, banner)) = Box::pin(given_reason(context, recall.id)).await? {
+            page.about.push(Fact::new(common.reason, reason));
+            marking = HighestMarking::of([banner.as_str()]);
+        }
+        if is_operator {
+            let sentence = fill(words.destroyed_sentence, &[&language.to_state(originator)]);
+            let confirm = Confirm::new(language, sentence, common.request_approval);
+            page.note = words.once_destroyed.into();
+            page.form = Some(CompleteForm::new(context.form(), Vec::new(), confirm).hidden(DESTROYED, "yes"));
+        }
+    }
+    let content = PageContent::new(fill(words.title, &[&language.the(originator)]), marking, &page)?;
     let about = if recall.answer == RecallAnswer::Retained { recall.record } else { recall.id };
     Box::pin(content.with_undecided(context, about)).await
+}
+
+/// The reason of the last answer "cannot comply", and its marking. It comes from the approval of that answer, which
+/// decides who may read it.
+async fn given_reason(context: &RequestContext, recall: RecordId) -> Result<Option<(String, String)>, Problem> {
+    if !matches!(context.person.role, Role::Operator | Role::Approver) {
+        return Ok(None);
+    }
+    let filter = ApprovalFilter { decided: true, about: Some(recall.to_string()) };
+    let (mut approvals, _) = Approval::list_without_names(context.node(), &filter, APPROVALS_MAX).await?;
+    approvals.retain(|approval| approval.state == ApprovalState::Done);
+    approvals.retain(|approval| approval.act.as_ref().is_some_and(|act| act.kind == ActKind::CannotComply));
+    let Some(last) = approvals.iter().max_by_key(|approval| approval.decide_time) else { return Ok(None) };
+    let Approval { details, banner, .. } = Approval::get(context.node(), &last.id).await?;
+    Ok(match details.map(|details| details.action) {
+        Some(Action::Recall(RecallAction::CannotComply { because: Some(reason), .. })) => Some((reason, banner)),
+        _ => None,
+    })
 }
 
 /// Whether people have given no answer of their own.
@@ -101,11 +146,15 @@ pub(super) fn status(language: Language, answer: RecallAnswer) -> Cell {
 
 pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
     let reason = context.typed("because").to_owned();
-    if reason.is_empty() {
+    let is_destroyed = context.typed(DESTROYED) == "yes";
+    if reason.is_empty() && !is_destroyed {
         return Err(Problem::field("because", Words::of(context.language).write));
     }
     let recall = find(context, context.parsed_id("id")?).await?.ok_or(Problem::Missing)?.id;
-    let approval = ReceivedRecall::cannot_comply(context.node(), recall, reason).await?;
+    let approval = match is_destroyed {
+        true => ReceivedRecall::destroyed(context.node(), recall).await?,
+        false => ReceivedRecall::cannot_comply(context.node(), recall, reason).await?,
+    };
     // There is no signed command for this.
     Box::pin(signatures::pending_result(context, format!("/recalls/{recall}"), approval, |_| false)).await
 }

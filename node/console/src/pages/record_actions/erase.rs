@@ -2,9 +2,7 @@
 
 use comity_client::Coded;
 use comity_client::answer::{ErasurePreview, Record};
-use comity_core::official::same_subject::Mention;
 use comity_core::personal_data::erasure::{ErasureObstacle, ErasureResidue};
-use comity_core::records::document::Document;
 use comity_core::{MemberId, RecordId, Role};
 
 use crate::approvals::signatures;
@@ -30,8 +28,6 @@ texts! { struct Words {
     reason_hint: "It is kept within your ministry after the erasure. Do not name the person in it.",
         "Il est conservé dans votre ministère après l’effacement. N’y nommez pas la personne.";
     no_reason: "Enter the reason for the erasure.", "Indiquez le motif de l’effacement.";
-    has_name: "The reason is kept. Leave the person’s name out of it.",
-        "Le motif est conservé. N’y faites pas figurer le nom de la personne.";
     overrule_hint: "Your node goes on sending them the recall.", "Votre nœud continue de leur adresser le rappel.";
     not_overruled: "Tick every partner, or wait for its reply.", "Cochez chaque partenaire, ou attendez sa réponse.";
     sentence: "nothing is erased until a second person in your ministry has approved it. After that, it cannot be \
@@ -103,9 +99,6 @@ pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
     let (record, reason, words) = (for_operator(context).await?, context.typed("reason"), Words::of(context.language));
     if reason.is_empty() {
         return Err(Problem::field("reason", words.no_reason));
-    }
-    if matches!(record.own_document(), Ok(Document::Proposal(it)) if Mention::is_named(&it.subject, reason)) {
-        return Err(Problem::field("reason", words.has_name));
     }
     let silent = ErasurePreview::get(context.node(), record.id).await?.overrule(|_| true);
     if !silent.iter().all(|party| context.typed.all("overrule").any(|ticked| ticked == party.as_str())) {

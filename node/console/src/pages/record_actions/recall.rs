@@ -20,6 +20,9 @@ texts! { struct Words {
     no_reason: "Enter the reason for the recall.", "Indiquez le motif du rappel.";
     sentence: "nothing is sent until a second person in your ministry has approved it. After that, the record can never be shared again.", "rien n’est envoyé avant l’approbation d’une seconde personne de votre ministère. Le document ne pourra ensuite plus jamais être partagé.";
     recalled: "This record has already been recalled.", "Ce document a déjà été rappelé.";
+    never_left: "No partner has received this record, so there is nothing to recall.",
+        "Aucun partenaire n’a reçu ce document : il n’y a rien à rappeler.";
+    withdraw: "Withdraw it instead", "Le retirer";
     status: "See the status of the recall", "Voir le suivi du rappel";
 } }
 
@@ -35,6 +38,10 @@ pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Proble
     let page = if record.state == RecordState::Recalled {
         let links = vec![Cell::link(words.status, format!("/recalls/{}", record.id))];
         RecordPage { lead: words.recalled.to_owned(), links, ..RecordPage::default() }
+    } else if record.has_nothing_to_recall && !record.held_by_may_be_incomplete {
+        let withdraw = Cell::link(words.withdraw, format!("/records/{}/withdraw", record.id));
+        let links = Vec::from_iter((record.state != RecordState::Withdrawn).then_some(withdraw));
+        RecordPage { lead: words.never_left.to_owned(), links, ..RecordPage::default() }
     } else {
         let reason = context.field("reason", words.reason).hint(fill(words.reason_hint, &[&record.id.to_string()]));
         let confirm = Confirm::new(language, words.sentence, record_page::Words::of(language).request_approval);

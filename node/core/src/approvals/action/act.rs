@@ -10,7 +10,7 @@ use crate::records::document::{GrantDecision, IntendedUse, Title};
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Act {
     pub kind: ActKind,
-    /// The name of its subject, or the English title of its record; may be empty.
+    /// The name of its subject, the English title of its record, or the id of a partner's recalled record; may be empty.
     pub subject: String,
     /// The code of `subject`, if that is the title of a record.
     pub title: Option<Title>,
@@ -77,6 +77,8 @@ pub enum ActKind {
     RetainCopy,
     StopRetainingCopy,
     CannotComply,
+    /// Replaces the answer that a recall cannot be complied with.
+    AnswerDestroyed,
     Erase,
     EraseMany,
     /// Erases the reasons of a review.
@@ -117,7 +119,7 @@ impl ActKind {
             Self::Recall => ActionName::Recall,
             Self::RecallLost => ActionName::RecallLost,
             Self::RetainCopy | Self::StopRetainingCopy => ActionName::HoldCopy,
-            Self::CannotComply => ActionName::CannotComply,
+            Self::CannotComply | Self::AnswerDestroyed => ActionName::CannotComply,
             Self::Erase => ActionName::Erase,
             Self::EraseMany => ActionName::EraseMany,
             Self::EraseReasons => ActionName::EraseReasons,
@@ -143,6 +145,7 @@ impl ActKind {
             Self::DeclineInquiry => "decline".to_owned(),
             Self::RetainCopy => "retain".to_owned(),
             Self::StopRetainingCopy => "give_up".to_owned(),
+            Self::AnswerDestroyed => "destroyed".to_owned(),
             Self::TakeBack { is_all: true } => "all".to_owned(),
             Self::Set(kind) => kind.as_str().to_owned(),
             _ => String::new(),
@@ -173,7 +176,7 @@ impl ActKind {
             ActionName::Keys => vec![Self::Keys],
             ActionName::Recall => vec![Self::Recall],
             ActionName::RecallLost => vec![Self::RecallLost],
-            ActionName::CannotComply => vec![Self::CannotComply],
+            ActionName::CannotComply => vec![Self::CannotComply, Self::AnswerDestroyed],
             ActionName::Erase => vec![Self::Erase],
             ActionName::EraseMany => vec![Self::EraseMany],
             ActionName::EraseReasons => vec![Self::EraseReasons],

@@ -43,8 +43,13 @@ pub enum RecallAction {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         because: Option<String>,
     },
-    /// Answer a recall: it cannot be complied with.
-    CannotComply { recall: RecordId, because: String },
+    /// Answer that a recall cannot be complied with, or that the copies which remained are destroyed.
+    CannotComply {
+        recall: RecordId,
+        /// Why a copy remains; `None` says that none does any longer.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        because: Option<String>,
+    },
     /// Erase an own record.
     Erase(Erasure),
     /// Erase several own records, each as soon as those who have it have given it up.
@@ -140,7 +145,8 @@ impl RecallAction {
             Self::RecallLost { .. } => Act::new(ActKind::RecallLost),
             Self::HoldCopy { because: Some(_), .. } => Act::new(ActKind::RetainCopy),
             Self::HoldCopy { because: None, .. } => Act::new(ActKind::StopRetainingCopy),
-            Self::CannotComply { .. } => Act::new(ActKind::CannotComply),
+            Self::CannotComply { because: Some(_), .. } => Act::new(ActKind::CannotComply),
+            Self::CannotComply { because: None, .. } => Act::new(ActKind::AnswerDestroyed),
             Self::Erase(_) => Act::new(ActKind::Erase),
             Self::EraseMany(_) => Act::new(ActKind::EraseMany),
             Self::EraseReasons { .. } => Act::new(ActKind::EraseReasons),

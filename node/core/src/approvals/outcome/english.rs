@@ -131,6 +131,9 @@ Self::DossierApproved => f.write_str("its requester can write the dossier within
             Self::CannotComply { originator, record } => {
                 write!(f, "{originator} is told that its recall of {record} cannot be complied with")
             }
+            Self::AnsweredDestroyed { originator, record } => {
+                write!(f, "{originator} is told that the remaining copies of {record} are destroyed")
+            }
             Self::ErasuresBegun { erased, waiting, stopped, remains } => {
                 let ids = |records: &[crate::RecordId]| Vec::from_iter(records.iter().map(ToString::to_string)).join(", ");
                 write!(f, "erased {}", crate::counted(erased.len(), "record"))?;

@@ -80,6 +80,7 @@ impl Outcome {
             Self::CopyRetained { record },
             Self::CopyNoLongerRetained { record },
             Self::CannotComply { originator: party, record },
+            Self::AnsweredDestroyed { originator: party, record },
             Self::Erased {
                 record,
                 remains: vec![ErasureResidue::Retained { party }, ErasureResidue::Backups { days: 30 }],

@@ -21,6 +21,10 @@ pub enum Stance {
 impl Stance {
     pub const ALL: [Self; 4] = [Self::Support, Self::CoSponsor, Self::Question, Self::Concern];
 
+    pub const fn is_support(self) -> bool {
+        matches!(self, Self::Support | Self::CoSponsor)
+    }
+
     /// The text form.
     pub const fn as_str(self) -> &'static str {
         match self {

@@ -92,6 +92,13 @@ crate::values::code::codes! {
         /// `offered` is the text, or its first such passage, without the names.
         #[error("has a name, which nobody could erase after an annulment. Write instead: {offered}")]
         HasName = "HAS_NAME" { offered: String },
+        /// The reason of an erasure outlasts the record.
+        #[error("names the subject, and is kept: leave the name out")]
+        NameIsKept = "NAME_IS_KEPT",
+        #[error("this node still retains its copy: stop retaining it first")]
+        StillRetained = "STILL_RETAINED",
+        #[error("was not answered with \"cannot comply\", so the node's own answer stands")]
+        NothingRemains = "NOTHING_REMAINS",
     }
 }
 

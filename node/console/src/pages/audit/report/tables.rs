@@ -8,7 +8,7 @@ use comity_core::records::clearance::changes::ClearanceEvent;
 use comity_core::{Role, SpiffeId, Timestamp};
 
 use crate::language::texts::{fill, texts};
-use crate::language::time_zone;
+use crate::language::{Language, time_zone};
 use crate::layout::parts::{Cell, Table};
 use crate::pages::audit::{figure, rows};
 use crate::server::fields::address;
@@ -54,9 +54,10 @@ texts! { struct Words {
     public_part: "Tabled text", "Texte déposé";
     retract: "Withdrawn", "Retraits";
     written: "Dossiers written", "Dossiers établis";
-    requested: "Requested", "Demandés";
-    told: "Notices sent", "Notifications envoyées";
-    deleted: "Deleted", "Supprimés";
+    requested: "Records in all", "Total des documents";
+    told: "Recalls", "Rappels";
+    unanswered: "Not answered", "Sans réponse";
+    deleted: "Deleted, not yet answered", "Supprimés, réponse à venir";
     destroyed: "Destroyed", "Détruits";
     retained: "Retained", "Conservés";
     cannot_comply: "Cannot comply", "Impossibles";
@@ -209,6 +210,7 @@ fn heading(words: &'static Words, kind: &'static str) -> &'static str {
         "written" => words.written,
         "requested" => words.requested,
         "recall" => words.told,
+        "unanswered" => words.unanswered,
         "deleted" => words.deleted,
         "destroyed" => words.destroyed,
         "retained" => words.retained,
@@ -242,11 +244,18 @@ fn change(context: &RequestContext, Figure { object, kind, .. }: &Figure) -> [Ce
             [thing(PINS).note(if object == PINS { "" } else { object }), rows::in_words(language, "view", kind).into()]
         }
         _ if kind.parse::<ClearanceEvent>().is_ok() => {
-            [thing("people").note(object), rows::in_words(language, "view", kind).into()]
+            [thing("people").note(with_tiers_in_words(language, object)), rows::in_words(language, "view", kind).into()]
         }
         "ApprovalService/DecideApproval" => [thing(object), Words::of(language).approved.into()],
         _ => [thing(object), rows::action(language, kind)],
     }
+}
+
+/// The log has a change of clearance as `desk-1: confidential → secret`.
+fn with_tiers_in_words(language: Language, change: &str) -> String {
+    let Some((person, tiers)) = change.rsplit_once(": ") else { return change.to_owned() };
+    let tiers: Vec<String> = tiers.split(" → ").map(|tier| language.term("tier", tier)).collect();
+    format!("{person}: {}", tiers.join(" → "))
 }
 
 fn finding(words: &Words, finding: &Finding) -> String {

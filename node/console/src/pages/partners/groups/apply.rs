@@ -1,6 +1,6 @@
 //! One policy for all members of a group: the form, the preview and the request.
 
-use comity_client::answer::{PoliciesRequest, Policy};
+use comity_client::answer::{PoliciesPreview, PoliciesRequest, Policy};
 use comity_core::MemberId;
 use comity_core::members::party_group::{PartyGroup, PartyOrGroup};
 use comity_core::sharing::policy_preview::PolicyPreview;
@@ -26,7 +26,6 @@ texts! { struct Words {
     empty: "This group has no active partner, so no policy can be applied to it. Add a member of the coalition to the group first.", "Ce groupe ne compte aucun partenaire actif : aucune politique ne peut lui être appliquée. Ajoutez-y d’abord un membre de la coalition.";
     by_hand: "This replaces the whole of a hand-written policy for {}. Its exceptions and prohibitions will no longer apply, including to records that you share later.", "La politique rédigée à la main pour {} sera entièrement remplacée. Ses exceptions et ses interdictions cesseront de s’appliquer, y compris aux documents que vous partagerez par la suite.";
     caption: "Effect on each partner", "Effet pour chaque partenaire";
-    uncounted: "Records for which you are not cleared are not counted.", "Les documents pour lesquels vous n’avez pas l’habilitation ne sont pas comptés.";
     partner: "Partner", "Partenaire";
     gained: "Records with more access", "Documents à accès élargi";
     lost: "Records with less access", "Documents à accès réduit";
@@ -65,7 +64,7 @@ pub(in crate::pages::partners) async fn show_preview(context: &RequestContext) -
     let (group, then) = (with_partners(context).await?, form::chosen_access(context)?);
     let in_force = Policy::in_force_with_texts(context.node()).await?;
     let request = request(&group, &then);
-    let (previews, cautions) = request.preview(context.node()).await?;
+    let PoliciesPreview { previews, cautions, changes, unnamed } = request.preview(context.node()).await?;
     let current = |party: MemberId| InForce::of(in_force.iter().find(|policy| policy.party == party));
     let rows = previews.iter().map(|PolicyPreview { party, gained, lost, .. }| {
         let name = Cell::link(language.member(party.as_str()), format!("/partners/{party}"));
@@ -89,14 +88,14 @@ pub(in crate::pages::partners) async fn show_preview(context: &RequestContext) -
         both_id: context.field(preview::VERSION, shared.now).id,
         warnings: by_hand.into_iter().chain(cautions::in_full(language, &cautions)).collect(),
         hand_written: None,
-        changes: vec![context.listing(table)],
-        more: words.uncounted.to_owned(),
+        changes: [context.listing(table)].into_iter().chain(preview::listings(context, &changes)).collect(),
+        more: preview::further_changes(context, unnamed),
         back: Cell::link(shared.back, form::address_of(&format!("{}/change", group::address(&group.name)), &then)),
         ask: (!is_in_force).then(|| preview::request_form(context, &then, versions(&group, &in_force))),
     };
     let page = PageContent::new(
         fill(words.preview_title, &[&context.language.group(&group.name)]),
-        HighestMarking::default(),
+        HighestMarking::of(changes.iter().map(|change| change.banner.as_str())),
         &page,
     )?;
     Ok(page.breadcrumbs(group::breadcrumbs(language, Some(&group.name))))
