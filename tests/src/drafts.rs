@@ -1,7 +1,7 @@
 //! Many complete drafts about invented people, for tests and benchmarks of sets.
 
 use comity_proto::v1;
-use tokio::task::JoinSet;
+use futures::{StreamExt as _, TryStreamExt as _, stream};
 
 use crate::Problem;
 use crate::staff::Staff;
@@ -15,27 +15,30 @@ const VOWELS: &[u8] = b"aeiou";
 /// # Errors
 /// The error of the node or of the connection.
 pub async fn draft_many(staff: &Staff, count: usize) -> Result<Vec<String>, Problem> {
-    let (mut calls, mut ids) = (JoinSet::new(), Vec::new());
-    for number in 0..count {
-        if calls.len() == CONCURRENT_CALLS {
-            ids.extend(calls.join_next().await.transpose()?.transpose()?);
-        }
-        let staff = staff.clone();
-        calls
-            .spawn(async move { staff.draft(v1::RecordKind::Proposal, &document(number)).await.map(|draft| draft.id) });
-    }
-    while let Some(drafted) = calls.join_next().await {
-        ids.push(drafted??);
-    }
-    Ok(ids)
+    let marking = serde_json::json!({ "tier": "official" });
+    draft_each(staff, v1::RecordKind::Proposal, (0..count).map(|number| proposal(number, &marking))).await
 }
 
-fn document(number: usize) -> String {
+/// Drafts these documents, several at a time. Returns their ids in the same order.
+///
+/// # Errors
+/// The error of the node or of the connection.
+pub async fn draft_each(
+    staff: &Staff,
+    kind: v1::RecordKind,
+    documents: impl Iterator<Item = String>,
+) -> Result<Vec<String>, Problem> {
+    let draft = async |document: String| staff.draft(kind, &document).await.map(|draft| draft.id);
+    Ok(stream::iter(documents).map(draft).buffered(CONCURRENT_CALLS).try_collect().await?)
+}
+
+/// A proposal about the person with this number.
+pub fn proposal(number: usize, marking: &serde_json::Value) -> String {
     let name = format!("{}, {}", word(2 * number).to_uppercase(), word(2 * number + 1));
     let statement = "The person procured precursors for the programme, and knew what they were for. ".repeat(8);
     let document = serde_json::json!({
         "title": name,
-        "marking": { "tier": "official" },
+        "marking": marking,
         "subject": { "kind": "person", "names": [{ "full": name, "kind": "primary" }] },
         "statement_of_case": statement.trim_end(),
         "involvement": ["produces"],

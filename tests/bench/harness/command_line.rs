@@ -86,6 +86,10 @@ pub enum Bench {
     ///
     /// A case is the number of drafts: 400, 4000, 40000. While the feed is measured, a draft is written every second.
     Records(Options),
+    /// Every command and every page of the console, in a ministry of real size and in one of ten times that
+    ///
+    /// A case is the numbers of records, at least 4000 each: 4000,40000. --seconds has no effect.
+    Interfaces(InterfacesOptions),
     /// A correction of a record that 39 partners hold, compared with that of a record that one of them holds
     ///
     /// Both times begin with the request. --seconds and --case have no effect.
@@ -236,6 +240,16 @@ pub struct ConsoleOptions {
     /// How many people use the node's console at once
     #[arg(long, value_name = "N", default_value_t = 50, value_parser = clap::value_parser!(u16).range(2..=500))]
     pub people: u16,
+}
+
+/// What the benchmark takes.
+#[derive(Debug, Clone, Args)]
+pub struct InterfacesOptions {
+    #[command(flatten)]
+    pub options: Options,
+    /// How many of the 40 states vote, each with a node on this machine. The others are recipients that are away
+    #[arg(long, value_name = "N", default_value_t = 3, value_parser = clap::value_parser!(u8).range(3..=40))]
+    pub members: u8,
 }
 
 /// What the benchmark takes.

@@ -10,3 +10,4 @@ pub mod process;
 pub mod ranks;
 pub mod report;
 pub mod turns;
+pub mod verbs;

@@ -6,21 +6,18 @@ use std::time::{Duration, Instant};
 use comity_bench::command_line::BundleOptions;
 use comity_bench::measure::micros;
 use comity_bench::process::COMMAND;
-use comity_bench::report::{Row, note, percentile};
+use comity_bench::report::{Row, percentile};
 use comity_core::Role;
 use comity_demo::federation::Federation;
+use comity_tests::Problem;
 use comity_tests::federation::{lay_out, plan};
 use comity_tests::memory::peak_rss_mib;
-use comity_tests::{Problem, stores};
 use tokio::process::Command;
-use tokio::task::JoinSet;
 
-use super::audit::sample::{member, record};
+use super::audit::sample::append_leaves;
 
 /// How often each is measured, alternating.
 const ROUNDS: usize = 3;
-/// How many leaves are appended at the same time.
-const APPENDS: usize = 512;
 const PATIENCE: Duration = Duration::from_secs(120);
 const LOOK_EVERY: Duration = Duration::from_millis(20);
 
@@ -30,20 +27,7 @@ pub(super) async fn run(options: &BundleOptions) -> Result<(Vec<Row>, Vec<String
     // The node makes its own files first. It would take a filled store without them for a restored one.
     federation.start(PATIENCE).await?;
     federation.stop(0, PATIENCE).await;
-    note(&format!("audit-report: appending {leaves} leaves"));
-    let store = stores::open(&federation, member()?).await?;
-    let mut appends = JoinSet::new();
-    for n in 0..leaves {
-        if appends.len() >= APPENDS {
-            appends.join_next().await.ok_or("no append")???;
-        }
-        let (log, record) = (store.access_log().clone(), record(n)?);
-        appends.spawn(async move { log.append(record).await });
-    }
-    while let Some(appended) = appends.join_next().await {
-        appended??;
-    }
-    store.close().await;
+    append_leaves(&federation, leaves).await?;
     federation.start(PATIENCE).await?;
     let mut cases = ["verify", "report"].map(|verb| (verb, Vec::new(), 0.0_f64));
     for _ in 0..ROUNDS {

@@ -13,6 +13,7 @@ mod etcd;
 mod exchange;
 mod hidden;
 mod import;
+mod interfaces;
 mod list_commit;
 mod list_grow;
 mod policy;
@@ -64,6 +65,7 @@ fn measure(arguments: Vec<OsString>) -> ExitCode {
             let results = runtime.block_on(age::run(&age));
             return ended(results.and_then(|results| Ok(results.write(age.options.json.as_deref())?)));
         }
+        Bench::Interfaces(options) => return ended(runtime.block_on(interfaces::run(&options))),
         Bench::ListCommit(commit) => {
             let rows = runtime.block_on(list_commit::run(&commit));
             (commit.options, rows.map(|rows| (rows, Vec::new())))

@@ -1,8 +1,14 @@
 //! The access records that the benchmark appends.
 
+use comity_bench::report::note;
 use comity_core::MemberId;
 use comity_core::audit::access::{AccessRecord, AccessedResource};
-use comity_tests::Problem;
+use comity_demo::federation::Federation;
+use comity_tests::{Problem, stores};
+use tokio::task::JoinSet;
+
+/// How many leaves are appended at the same time.
+const APPENDS: usize = 512;
 
 pub(crate) fn member() -> Result<MemberId, Problem> {
     Ok("FR".parse()?)
@@ -22,4 +28,24 @@ pub(crate) fn record(n: u64) -> Result<AccessRecord, Problem> {
         request_id: Some(format!("{n:032x}")),
         ..AccessRecord::new(comity_system::now(), "10.20.30.40:50607", "RecordService/GetRecord")
     })
+}
+
+/// Appends so many of them to the log of a node that has run before, and is stopped.
+pub(crate) async fn append_leaves(federation: &Federation, leaves: u64) -> Result<(), Problem> {
+    note(&format!("appending {leaves} leaves"));
+    let store = stores::open(federation, member()?).await?;
+    let mut appends = JoinSet::new();
+    for n in 0..leaves {
+        if appends.len() >= APPENDS {
+            appends.join_next().await.ok_or("no append")???;
+        }
+        let log = store.access_log().clone();
+        let record = record(n)?;
+        appends.spawn(async move { log.append(record).await });
+    }
+    while let Some(appended) = appends.join_next().await {
+        appended??;
+    }
+    store.close().await;
+    Ok(())
 }
