@@ -173,6 +173,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
     (
         "comity-bench",
         &[
+            "comity-console",
             "comity-core",
             "comity-system",
             "comity-policy",
