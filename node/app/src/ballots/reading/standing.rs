@@ -27,7 +27,7 @@ use crate::records::reading::related::IncidentCases;
 use crate::records::view::Outline;
 
 /// The most rows of one table.
-const ROWS_MAX: usize = 1_000;
+const ROWS_MAX: usize = if cfg!(test) { 2 } else { 1_000 };
 /// For how many days a new entry is a row of the table without a filter.
 const RECENT_DAYS: u32 = 30;
 
@@ -116,6 +116,11 @@ impl BallotReader {
             incident.iter().filter_map(|it| candidate.linking_evidence(it)).for_each(|marking| table.cover(marking));
             table.rows.push(row);
         }
+        if table.rows.len() > ROWS_MAX {
+            let count = table.rows.len();
+            let problem = format!("{count} proposals and entries fit, and a table has {ROWS_MAX}: select fewer");
+            return Err(Violations::one("name", FieldProblem::TooMany { max: ROWS_MAX }.explained(problem)).into());
+        }
         if let Some(IncidentCases { incident, .. }) = &incident {
             table.note(&UsedRecord::of(incident));
             table.incident_title = if incident.is_taken_back() { String::new() } else { incident.title() };
@@ -150,11 +155,6 @@ impl BallotReader {
             if without_accents(subject).contains(&name) && incident.is_none_or(is_of) {
                 selected.push((candidate, subject.to_owned()));
             }
-        }
-        if selected.len() > ROWS_MAX {
-            let problem =
-                format!("{} proposals and entries fit, and a table has {ROWS_MAX}: select fewer", selected.len());
-            return Err(Violations::one("name", FieldProblem::TooMany { max: ROWS_MAX }.explained(problem)).into());
         }
         Ok(selected)
     }
@@ -269,5 +269,24 @@ fn row(
         steps: states.iter().map(|state| progress.step(*state, now)).collect(),
         awaited,
         due,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::test_node::{TestNode, operator};
+
+    #[tokio::test]
+    async fn drafts_count_towards_the_limit_only_where_they_are_rows() {
+        let node = TestNode::new().await;
+        for _ in 0..=ROWS_MAX {
+            node.draft().await;
+        }
+        let table = node.ballots.reader.standing(&operator(), &StandingFilter::default()).await.unwrap();
+        assert_eq!(table.rows.len(), 0);
+        let by_name = StandingFilter { name: "doe".to_owned(), ..StandingFilter::default() };
+        let refused = node.ballots.reader.standing(&operator(), &by_name).await.unwrap_err();
+        assert!(refused.to_string().contains("select fewer"), "{refused}");
     }
 }
