@@ -72,7 +72,7 @@ pub(super) async fn is_unknown(session: &mut Session<'_>, filter: &Filter) -> Re
 /// The failure for a person or an id that the log never had.
 pub(super) fn unknown(what: &str) -> Failure {
     Failure::new(Exit::NotFound, format!("the log does not know this: {what}"))
-        .next("check the spelling; comity audit summary --by person and --by record list what it knows")
+        .next("comity audit summary --by person, or --by record, for what it knows")
 }
 
 /// The number of accesses and the times of the first and the last, as three cells of a table.

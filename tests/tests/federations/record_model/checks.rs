@@ -160,7 +160,8 @@ impl Checks {
         if rpc == "RecordService/CreateRecord" {
             return Ok(());
         }
-        let records = (0..model.records.len()).filter(|n| !model.may_name(person, *n)).map(|n| &model.records[n].id);
+        let may_name = |n| model.may_name(person, n) || (rpc == "CaseService/GetNews" && model.may_miss(person, n));
+        let records = (0..model.records.len()).filter(|n| !may_name(*n)).map(|n| &model.records[n].id);
         let recalled = model.records.iter().filter(|it| !model.may_see_recall(person, it));
         let records = records.chain(recalled.flat_map(|it| &it.recall).map(|recall| &recall.id));
         let approvals = model.approvals.iter().filter(|it| !model.may_see_approval(person, it)).map(|it| &it.id);

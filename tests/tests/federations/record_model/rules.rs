@@ -46,6 +46,12 @@ impl Model {
             || (record.kind == Kind::Inquiry && self.may_have_known(person, record))
     }
 
+    /// Whether a person's news may say of a partner's record that it is no longer available.
+    pub fn may_miss(&self, person: Person, n: usize) -> bool {
+        let record = &self.records[n];
+        record.owner != person.member && self.may_have_known(person, record)
+    }
+
     /// The version and the view that the partner can read of an own record, if a person may know that.
     pub fn held_by_partner(&self, person: Person, record: &Record) -> Option<(usize, View)> {
         let held = (*record.received.last()?, record.copy?);

@@ -177,7 +177,7 @@ fn an_auditor_signs_off_a_report(browser: &mut Browser, visitor: &Visitor, axe: 
     browser.click("main form button").unwrap();
     assert!(text(browser).contains("You have signed off the review"), "{}", text(browser));
     let leaves = visitor.get("/audit/person?name=audit-1&role=auditor&save=csv").text;
-    assert!(leaves.contains(&format!("\"Report of the review\",\"{digest}\"")), "{leaves}");
+    assert!(leaves.contains(&format!("\"An auditor’s report\",\"{digest}\"")), "{leaves}");
     open(browser, "/audit/report");
     assert!(text(browser).contains("by audit-1 (auditor)"), "{}", text(browser));
 }

@@ -153,7 +153,7 @@ async fn records_are_released_onward_retained_recalled_and_withdrawn() {
     let (record, other) = (setup.draft("FR", &["DE"]).await, setup.draft("FR", &["DE"]).await);
     let action = |name: &str| format!("/records/{other}/{name}");
     visitor.act_as(FRANCE);
-    assert!(visitor.send(&action("recall"), "reason=Why+not.").text.contains("nothing to recall"));
+    assert!(visitor.get(&action("recall")).text.contains("nothing to recall"));
     setup.approved("FR", Operator, &["proposal", "share", &record, &other, "--with", "DE"]).await;
     assert_eq!([visitor.get(&action("release")).status, visitor.get(&action("retain")).status], [404, 404]);
     visitor.act_as(GERMANY);

@@ -105,10 +105,11 @@ async fn console_command_and_notification_have_the_same_tasks() {
     let proposal = setup.draft("FR", &["DE"]).await;
     tasks(&setup, &visitor, french, &["finish_draft"]).await;
     setup.approved("FR", Operator, &["proposal", "share", &proposal, "--with", "DE"]).await;
-    setup.runner.until("the copy", &setup.context("DE", Operator), &["proposal", "show", &proposal], |_| true).await;
+    // The copy gives the task to comment on it.
+    notified(&setup, 5).await;
     setup.approved("FR", Operator, &["recall", "start", &proposal, "--reason", "A mistake.", "--yes"]).await;
     let task = tasks(&setup, &visitor, german, &["destroy_printouts"]).await.remove(0);
-    assert!(!notified(&setup, 5).await.contains("first date"));
+    assert!(!notified(&setup, 6).await.contains("first date"));
 
     // Each person ticks off their own printouts: one in the console, the other with the printed command.
     let (recall, form) = (task["about"].as_str().unwrap(), "/tasks?kind=destroy_printouts");
@@ -132,6 +133,6 @@ async fn console_command_and_notification_have_the_same_tasks() {
     tokio::time::sleep(Duration::from_secs(3)).await;
     run(&setup.ok("DE", Operator, &["tasks", "--ticked"]).await["tasks"][0]["tick_command"]);
     tasks(&setup, &visitor, german, &["destroy_printouts"]).await;
-    notified(&setup, 6).await;
+    notified(&setup, 7).await;
     assert_eq!(setup.ok("DE", Operator, &["tasks", "tick", "printouts_destroyed", "--all"]).await["ids"][0], recall);
 }
