@@ -28,6 +28,7 @@ use comity_client::answer::{
     ProposalStatus, Record, RecordChange, RecordFilter, RecordState, ReleasePreview, ShareRequest,
 };
 use comity_core::members::party_group::PartyOrGroup;
+use comity_core::messages::reason::Reason;
 use comity_core::records::document::{CoveringNote, Document, LinkTarget};
 use comity_core::{MemberId, RecordId, RecordKind, counted};
 use comity_offline::failure::Failure;
@@ -277,14 +278,12 @@ async fn list(
 
 async fn share(session: &mut Session<'_>, kind: RecordKind, options: ShareOptions) -> Result<(), Failure> {
     let node = session.node().await?;
-    let mut named = Vec::with_capacity(options.ids.len());
-    for id in &options.ids {
-        let record = get(&node, *id).await?;
-        record.own_document().iter().for_each(|document| warn_if_overdue(session, document));
-        named.push(record);
+    // Only a request for assistance must be read first, for its deadline.
+    for id in options.ids.iter().filter(|id| id.kind() == RecordKind::Inquiry.base()) {
+        get(&node, *id).await?.own_document().iter().for_each(|document| warn_if_overdue(session, document));
     }
-    // Share the current versions, which the approver will see.
-    let records = named.iter().map(|record| (record.id, Some(record.etag))).collect();
+    // The node takes the present versions, which the approver will see.
+    let records = options.ids.iter().map(|id| (*id, None)).collect();
     let parties = party_groups::expand(session, &options.with).await?;
     let request = ShareRequest { records, parties, until: options.until.map(Until::instant) };
     let asked = match options.ids.as_slice() {
@@ -292,7 +291,16 @@ async fn share(session: &mut Session<'_>, kind: RecordKind, options: ShareOption
         ids => CallContext::about(counted(ids.len(), "record"), format!("comity {} list", noun(kind))),
     };
     session.output.working("checking what each partner would see");
-    let reached = request.preview(&node).await.map_err(|error| asked.refused(error))?;
+    let reached = match request.preview(&node).await {
+        Ok(reached) => reached,
+        Err(error) => {
+            // The node does not say which of several records is missing.
+            for id in options.ids.iter().filter(|_| error.reason() == Some(Reason::NotFound)) {
+                get(&node, *id).await?;
+            }
+            return Err(asked.refused(error));
+        }
+    };
     warn_of_hidden_records(session, &reached);
     let note = CoveringNote::new(options.reply_by, options.note.as_deref().unwrap_or_default());
     let has_note = note.is_some();
@@ -305,7 +313,7 @@ async fn share(session: &mut Session<'_>, kind: RecordKind, options: ShareOption
     approve::report_pending(session, &node, approval, |_| false).await?;
     // The request exists already, so a failure here must not make anybody repeat it.
     let unknown = "what stays behind could not be listed: see  comity evidence list --about ID";
-    for note in left_behind::notes(&node, &named, &request).await.unwrap_or_else(|_| vec![unknown.to_owned()]) {
+    for note in left_behind::notes(&node, &request).await.unwrap_or_else(|_| vec![unknown.to_owned()]) {
         session.output.note(&note);
     }
     Ok(())

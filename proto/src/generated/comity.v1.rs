@@ -19230,6 +19230,9 @@ pub struct ExportRecordRequest {
     pub with_sources: bool,
     #[prost(string, tag = "3")]
     pub page_token: ::prost::alloc::string::String,
+    /// At most 100 further records. The answer has as many of the first of them as fit, which may be none.
+    #[prost(string, repeated, tag = "4")]
+    pub more_records: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ExportRecordResponse {
@@ -19253,6 +19256,9 @@ pub struct ExportRecordResponse {
     /// Whether a loss of this node's store may hide versions, or what was sent.
     #[prost(bool, tag = "7")]
     pub may_be_incomplete: bool,
+    /// The whole answers for the first of `more_records`, in their order. `marking` does not cover them.
+    #[prost(message, repeated, tag = "8")]
+    pub more: ::prost::alloc::vec::Vec<ExportRecordResponse>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ExportedVersion {

@@ -15,19 +15,20 @@ use super::view::title;
 const PROPOSALS_MAX: usize = 20;
 
 /// The lines that name what stays behind, and the command that shares it on the same terms.
-pub(super) async fn notes(node: &Node, named: &[Record], request: &ShareRequest) -> Result<Vec<String>, CallError> {
-    let proposals: Vec<&Record> = named.iter().filter(|record| record.kind == RecordKind::Proposal).collect();
+pub(super) async fn notes(node: &Node, request: &ShareRequest) -> Result<Vec<String>, CallError> {
+    let named: BTreeSet<RecordId> = request.records.iter().map(|(id, _)| *id).collect();
+    let proposals = Vec::from_iter(named.iter().copied().filter(|id| id.kind() == RecordKind::Proposal));
     if proposals.len() > PROPOSALS_MAX {
         let note = "evidence and incidents are shared only if you name them: see  comity evidence list --about ID";
         return Ok(vec![note.to_owned()]);
     }
     let mut left = BTreeMap::new();
     for proposal in proposals {
-        left.extend(own_records_of_case(node, proposal).await?.into_iter().map(|record| (record.id, record)));
+        let proposal = Record::get(node, proposal).await?;
+        left.extend(own_records_of_case(node, &proposal).await?.into_iter().map(|record| (record.id, record)));
     }
     left.retain(|id, record| {
-        let is_named = named.iter().any(|named| named.id == *id);
-        !is_named && request.parties.iter().any(|party| !record.shared_with.contains(party))
+        !named.contains(id) && request.parties.iter().any(|party| !record.shared_with.contains(party))
     });
     if left.is_empty() {
         return Ok(Vec::new());

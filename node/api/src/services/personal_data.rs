@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use comity_app::{ErasuresPreview, ExportedVersion, PersonalDataHit};
+use comity_app::{ErasuresPreview, ExportedRecord, ExportedVersion, PersonalDataHit};
 use comity_core::approvals::action::BulkErasure;
 use comity_core::approvals::approval::ApprovalId;
 use comity_core::audit::access::AccessedResource;
@@ -12,6 +12,7 @@ use comity_core::values::canonical;
 use comity_core::{FieldProblem, RecordId};
 use comity_names::{Fit, NameSearch};
 use comity_proto::v1;
+use prost::Message as _;
 use tonic::{Request, Response, Status};
 
 use super::pending::pending;
@@ -21,6 +22,10 @@ use crate::idempotency::Repeatable;
 use crate::services::records::record_id;
 use crate::services::service::service;
 use crate::{paging, status};
+
+/// How many further records one export may ask for, and the size of an answer at which no more are added.
+const MORE_EXPORTS_MAX: usize = 100;
+const MORE_EXPORTS_BYTES: usize = 1_000_000;
 
 service!(PersonalData);
 
@@ -123,24 +128,48 @@ impl v1::personal_data_service_server::PersonalDataService for PersonalData {
         request: Request<v1::ExportRecordRequest>,
     ) -> Result<Response<v1::ExportRecordResponse>, Status> {
         let (caller, scope) = context(&request)?;
-        let v1::ExportRecordRequest { record, with_sources, page_token } = request.into_inner();
+        let v1::ExportRecordRequest { record, with_sources, page_token, more_records } = request.into_inner();
         let record = record_id("record", &record, &scope)?;
+        if more_records.len() > MORE_EXPORTS_MAX {
+            return Err(status::field("more_records", FieldProblem::TooMany { max: MORE_EXPORTS_MAX }));
+        }
+        let more_records: Vec<RecordId> =
+            more_records.iter().map(|id| parse("more_records", id)).collect::<Result<_, _>>()?;
         let first = if page_token.is_empty() { 0 } else { page_token.parse().map_err(|_| paging::unknown_token())? };
-        let exported = self.node.recalls.export_record(&caller.peer.id, record, first, with_sources).await;
-        let exported = exported.map_err(status::of)?;
-        let view = if with_sources { ReleaseLevel::ReadSources } else { ReleaseLevel::Read };
-        scope.touch_all(
-            exported.versions.iter().map(|it| AccessedResource::record(record, Some(it.version)).by(view.as_str())),
-        );
-        Ok(Response::new(v1::ExportRecordResponse {
-            kind: exported.kind.to_string(),
-            versions: exported.versions.into_iter().map(exported_version).collect(),
-            next_page_token: exported.next.map(|number| number.to_string()).unwrap_or_default(),
-            is_tabled: exported.is_tabled,
-            may_be_incomplete: exported.may_have_more_receivers,
-            authorities: exported.authorities.iter().map(ToString::to_string).collect(),
-            marking: canonical::to_vec(&exported.marking),
-        }))
+        let export = |record, first| self.node.recalls.export_record(&caller.peer.id, record, first, with_sources);
+        let mut answer = export_answer(record, export(record, first).await.map_err(status::of)?, with_sources, &scope);
+        for record in more_records {
+            if !answer.next_page_token.is_empty() || answer.encoded_len() > MORE_EXPORTS_BYTES {
+                break;
+            }
+            // The caller asks for this one by itself next, and is then told what is wrong with it.
+            let Some(whole) = export(record, 0).await.ok().filter(|it| it.next.is_none()) else { break };
+            answer.more.push(export_answer(record, whole, with_sources, &scope));
+        }
+        Ok(Response::new(answer))
+    }
+}
+
+/// Logs the versions as read.
+fn export_answer(
+    record: RecordId,
+    exported: ExportedRecord,
+    with_sources: bool,
+    scope: &AccessScope,
+) -> v1::ExportRecordResponse {
+    let view = if with_sources { ReleaseLevel::ReadSources } else { ReleaseLevel::Read };
+    scope.touch_all(
+        exported.versions.iter().map(|it| AccessedResource::record(record, Some(it.version)).by(view.as_str())),
+    );
+    v1::ExportRecordResponse {
+        kind: exported.kind.to_string(),
+        versions: exported.versions.into_iter().map(exported_version).collect(),
+        next_page_token: exported.next.map(|number| number.to_string()).unwrap_or_default(),
+        is_tabled: exported.is_tabled,
+        may_be_incomplete: exported.may_have_more_receivers,
+        authorities: exported.authorities.iter().map(ToString::to_string).collect(),
+        marking: canonical::to_vec(&exported.marking),
+        more: Vec::new(),
     }
 }
 

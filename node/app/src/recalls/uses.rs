@@ -115,6 +115,10 @@ impl Recalls {
 
     async fn waiting_approvals(&self, record: RecordId, whom: UsesFor<'_>) -> Result<Vec<ErasureObstacle>, AppError> {
         let erased = self.with_ballots(record);
+        let ids = erased.ids();
+        // Parsing is what takes long, and an action concerns only what it has the id of.
+        let has_id =
+            |it: &Approval| str::from_utf8(&it.payload).is_ok_and(|json| ids.iter().any(|id| json.contains(id)));
         let now = comity_system::now();
         let mut found = Vec::new();
         let mut below = None;
@@ -122,7 +126,8 @@ impl Recalls {
             let page = self.store.approvals().undecided(now, below, ROWS_PER_PAGE).await;
             let page = page.map_err(InternalError::Store)?;
             below = page.get(ROWS_PER_PAGE - 1).map(|last| last.position);
-            for approval in page.into_iter().filter(|it| it.state == ApprovalState::Running || !it.has_expired(now)) {
+            let is_undecided = |it: &Approval| it.state == ApprovalState::Running || !it.has_expired(now);
+            for approval in page.into_iter().filter(is_undecided).filter(has_id) {
                 let action = approval.action().map_err(InternalError::Store)?;
                 if erased.concerns(&action) && self.counts_for(whom, &approval, &action).await? {
                     found.push(ErasureObstacle::WaitingApproval { approval: approval.id });

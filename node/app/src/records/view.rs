@@ -187,6 +187,13 @@ impl OwnRecord {
 }
 
 impl RecordView {
+    pub(super) fn as_own_mut(&mut self) -> Option<&mut OwnRecord> {
+        match self {
+            Self::Own(own) => Some(own),
+            Self::Received(_) => None,
+        }
+    }
+
     pub(crate) fn standing(&self) -> RecordStanding {
         match self {
             Self::Own(own) => own.standing(),

@@ -11,7 +11,6 @@ use comity_core::records::document::LinkTarget;
 use comity_core::{MemberId, RecordKind, Timestamp};
 
 use crate::error::{AppError, InternalError};
-use crate::records::Position;
 use crate::records::view::RecordView;
 use crate::tasks::item::{Item, Name};
 use crate::tasks::services::{TaskQuery, TaskServices};
@@ -29,7 +28,7 @@ impl TaskServices {
     }
 
     async fn arrived_evidence(&self, of: &TaskQuery<'_>, since: Timestamp) -> Result<Vec<Item>, AppError> {
-        let mut evidence = self.records.reader.linked_evidence(of.person, &|_| true, Position::RECEIVED).await?;
+        let mut evidence = self.records.reader.received_evidence(of.person).await?;
         evidence.retain(|(record, _)| record.time() >= since);
         let mut ours: BTreeSet<&LinkTarget> = evidence.iter().flat_map(|(_, links)| links).collect();
         self.agreed_list.consensus().read(|list| ours.retain(|link| is_own_case(list, link, of)));

@@ -11,6 +11,9 @@ use crate::connection::Node;
 use crate::refusal::CallError;
 use crate::wire::{instant, parse};
 
+/// How many further records the node takes with one.
+const MORE_RECORDS_MAX: usize = 100;
+
 /// The chosen own records with all their kept versions.
 #[derive(Debug, Clone)]
 pub struct ApplicantCopy {
@@ -57,33 +60,50 @@ impl ApplicantCopy {
             may_be_incomplete: false,
             marking: None,
         };
-        for id in own {
-            copy.add(node, id).await?;
+        while let Some((next, more)) = own.get(copy.records.len()..).and_then(<[RecordId]>::split_first) {
+            copy.add(node, *next, more.get(..MORE_RECORDS_MAX).unwrap_or(more)).await?;
         }
         Ok(copy)
     }
 
-    async fn add(&mut self, node: &Node, id: RecordId) -> Result<(), CallError> {
-        let mut versions = Vec::new();
+    /// Adds a record, and as many of the following ones as the node gives with it.
+    async fn add(&mut self, node: &Node, id: RecordId, more: &[RecordId]) -> Result<(), CallError> {
+        let mut pages = Vec::new();
         let mut page_token = String::new();
         loop {
-            let request =
-                v1::ExportRecordRequest { record: id.to_string(), with_sources: self.with_sources, page_token };
-            let page = node.personal_data().export_record(request).await?.into_inner();
+            let request = v1::ExportRecordRequest {
+                record: id.to_string(),
+                with_sources: self.with_sources,
+                page_token,
+                more_records: more.iter().map(ToString::to_string).collect(),
+            };
+            let mut page = node.personal_data().export_record(request).await?.into_inner();
+            page_token = std::mem::take(&mut page.next_page_token);
+            let following = std::mem::take(&mut page.more);
+            pages.push(page);
+            if page_token.is_empty() {
+                self.push(id, pages)?;
+                return more.iter().zip(following).try_for_each(|(id, whole)| self.push(*id, vec![whole]));
+            }
+        }
+    }
+
+    fn push(&mut self, id: RecordId, pages: Vec<v1::ExportRecordResponse>) -> Result<(), CallError> {
+        let mut record =
+            ExportedRecord { id, kind: id.kind(), versions: Vec::new(), is_tabled: false, authorities: Vec::new() };
+        for page in pages {
             let marking: Marking = json("marking", &page.marking)?;
             self.marking = Some(self.marking.take().map_or_else(|| marking.clone(), |all| all.combine(&marking)));
             self.may_be_incomplete |= page.may_be_incomplete;
             for version in page.versions {
-                versions.push(ExportedVersion::read(version)?);
+                record.versions.push(ExportedVersion::read(version)?);
             }
-            page_token = page.next_page_token;
-            if page_token.is_empty() {
-                let kind = parse("kind", &page.kind)?;
-                let v1::ExportRecordResponse { is_tabled, authorities, .. } = page;
-                self.records.push(ExportedRecord { id, kind, versions, is_tabled, authorities });
-                return Ok(());
-            }
+            record.kind = parse("kind", &page.kind)?;
+            record.is_tabled = page.is_tabled;
+            record.authorities = page.authorities;
         }
+        self.records.push(record);
+        Ok(())
     }
 }
 

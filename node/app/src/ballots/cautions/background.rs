@@ -19,7 +19,6 @@ use crate::boxed::boxed;
 use crate::delistings::DelistingState;
 use crate::error::AppError;
 use crate::policies::annulled::Amends;
-use crate::records::Position;
 use crate::records::reading::questions::{Conversation, received_stance, role};
 use crate::records::reading::related::link_targets;
 use crate::records::view::RecordView;
@@ -100,9 +99,7 @@ impl BallotCautions {
         if targets.is_empty() {
             return Ok(vec![Background::default(); cases.len()]);
         }
-        let is_target = |link: &LinkTarget| targets.contains(link);
-        let mut evidence = self.record_reader.linked_evidence(reader, &is_target, Position::OWN).await?;
-        evidence.extend(self.record_reader.linked_evidence(reader, &is_target, Position::RECEIVED).await?);
+        let evidence = self.record_reader.evidence_on(reader, &targets).await?;
         let conversations = self.known_conversations(reader, &targets).await?;
         let requests = self.kinds_of_requests(reader, &conversations).await?;
 

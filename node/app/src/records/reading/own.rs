@@ -17,8 +17,16 @@ use crate::records::view::OwnRecord;
 impl RecordReader {
     /// Own records as this member's people are shown them: with their ballots, and with who has them and who gets them.
     pub(crate) async fn own_all(&self, person: &SpiffeId, rows: Vec<StoredRecord>) -> Result<Vec<OwnRecord>, AppError> {
+        let mut own = self.own_without_parties(person, rows).await?;
+        self.add_parties(person, own.iter_mut().collect()).await?;
+        Ok(own)
+    }
+
+    /// Adds who has each record and who gets it. That asks the policy of each party, which takes far longer than
+    /// reading the record, so a search does it only for what it has found.
+    pub(super) async fn add_parties(&self, person: &SpiffeId, records: Vec<&mut OwnRecord>) -> Result<(), AppError> {
         let mut shared = BTreeMap::<MemberId, Vec<RecordId>>::new();
-        for row in &rows {
+        for OwnRecord { row, .. } in &records {
             row.shares.keys().for_each(|party| shared.entry(*party).or_default().push(row.id));
         }
         let mut causes = BTreeMap::<RecordId, BTreeMap<MemberId, NoAccess>>::new();
@@ -28,28 +36,39 @@ impl RecordReader {
             }
         }
         let mut holders = BTreeMap::<RecordId, Vec<Holder>>::new();
-        for held in self.held_copies(person, None, &Vec::from_iter(rows.iter().map(|row| row.id))).await? {
+        for held in self.held_copies(person, None, &Vec::from_iter(records.iter().map(|own| own.row.id))).await? {
             holders.entry(held.record).or_default().push(held.holder);
         }
+        for own in records {
+            own.without_access = causes.remove(&own.row.id).unwrap_or_default();
+            own.holders = holders.remove(&own.row.id).unwrap_or_default();
+        }
+        Ok(())
+    }
+
+    /// INVARIANT: until [`Self::add_parties`], nobody may ask these who sees them, or whether they count as shared.
+    pub(super) async fn own_without_parties(
+        &self,
+        person: &SpiffeId,
+        rows: Vec<StoredRecord>,
+    ) -> Result<Vec<OwnRecord>, AppError> {
         let mut struck = self.notes.struck_among(&rows).await?;
         let left_out = self.notes.left_out_among(&rows).await?;
         let mut own = Vec::with_capacity(rows.len());
         let mut sets = VisibleBatches::new();
         for row in rows {
             let of = row.id;
-            let without_access = causes.remove(&of).unwrap_or_default();
             let (is_struck, struck_from) = match struck.remove(&of) {
                 Some(set) => (true, self.notes.may_see_batch(person, &set, &mut sets).await?.then_some(set)),
                 None => (false, None),
             };
             let ballot = self.ballot_of_version(&row).await?;
             let was_left_out = ballot.is_none() && left_out.contains(&of);
-            let holders = holders.remove(&of).unwrap_or_default();
             let was_withdrawn = self.store.records().was_withdrawn(of);
             own.push(OwnRecord {
                 ballot,
-                without_access,
-                holders,
+                without_access: BTreeMap::new(),
+                holders: Vec::new(),
                 is_struck,
                 struck_from,
                 was_left_out,

@@ -6,7 +6,7 @@ use crate::boxed::boxed;
 use crate::error::AppError;
 use crate::records::reading::RecordReader;
 use crate::records::reading::shown::ShownRecord;
-use crate::records::view::{RecordFilter, RecordStanding};
+use crate::records::view::{RecordFilter, RecordStanding, RecordView};
 use crate::records::{Position, ROWS_PER_PAGE};
 
 /// A page of a list.
@@ -59,21 +59,27 @@ impl RecordReader {
             Some(about) => Some(self.related(person, about, kind).await?),
             None => None,
         };
-        let mut records = Vec::new();
-        loop {
-            let rows = self.rows_from(person, filter, place).await?;
+        let asks_for_parties = matches!(filter.standing, Some(RecordStanding::Draft | RecordStanding::Shared));
+        let mut found = Vec::new();
+        let next = 'pages: loop {
+            let mut rows = match related.as_ref().and_then(|related| related.own_candidates.as_ref()) {
+                Some(ids) if !place.received => self.own_rows_among(person, ids, place.below, ROWS_PER_PAGE).await?,
+                Some(_) | None => self.rows_without_parties(person, filter, place).await?,
+            };
+            if asks_for_parties {
+                self.add_parties(person, rows.iter_mut().filter_map(|(_, it)| it.as_own_mut()).collect()).await?;
+            }
             let is_last_step = rows.len() < ROWS_PER_PAGE;
             for (position, record) in rows {
                 if filter.wants(&record)
                     && related.as_ref().is_none_or(|it| it.has(&record))
-                    && let Some(shown) = self.show_in_list(person, &record)
+                    && self.visibility.may_see_view(person, &record)
                 {
                     // A further visible record shows that there is another page.
-                    if records.len() >= size {
-                        let next = self.tokens.seal(&list, person.name(), place.number());
-                        return Ok(RecordPage { records, next });
+                    if found.len() >= size {
+                        break 'pages self.tokens.seal(&list, person.name(), place.number());
                     }
-                    records.push(shown);
+                    found.push(record);
                 }
                 place.below = Some(position);
             }
@@ -82,9 +88,13 @@ impl RecordReader {
             }
             let wants_copies = filter.standing.is_none_or(|standing| standing == RecordStanding::Received);
             if place.received || !wants_copies {
-                return Ok(RecordPage { records, next: String::new() });
+                break String::new();
             }
             place = Position::RECEIVED;
+        };
+        if !asks_for_parties {
+            self.add_parties(person, found.iter_mut().filter_map(RecordView::as_own_mut).collect()).await?;
         }
+        Ok(RecordPage { records: found.iter().filter_map(|record| self.show_in_list(person, record)).collect(), next })
     }
 }

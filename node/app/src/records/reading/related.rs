@@ -8,7 +8,7 @@ use comity_core::records::proposal::IncidentMention;
 use comity_core::subjects::attack;
 use comity_core::{Marking, RecordId, RecordKind, SpiffeId};
 
-use crate::error::AppError;
+use crate::error::{AppError, InternalError};
 use crate::policies::annulled::Amends;
 use crate::records::notes::early_links::VoidLinks;
 use crate::records::reading::RecordReader;
@@ -25,6 +25,8 @@ pub(crate) struct Related {
     incidents: BTreeSet<RecordId>,
     /// Set if an incident's proposals are asked for.
     of_incident: Option<IncidentCases>,
+    /// No other own record of the kind that was asked for belongs. `None` if all must be read to know that.
+    pub(super) own_candidates: Option<BTreeSet<RecordId>>,
 }
 
 /// What makes a case belong to an incident.
@@ -67,7 +69,7 @@ impl Related {
 }
 
 impl RecordReader {
-    /// Incidents are found only if `kind` asks for them, because all evidence must be read for that.
+    /// Incidents are found only if `kind` asks for them, because the evidence must be read for that.
     pub(crate) async fn related(
         &self,
         person: &SpiffeId,
@@ -83,21 +85,28 @@ impl RecordReader {
         let hidden = self.visibility.hidden_among(person, &targets).await?;
         let void = self.notes.void_links(&targets).await?;
         let targets = targets.into_iter().filter(|target| !hidden.contains(target)).collect();
-        let mut related =
-            Related { about: about.clone(), targets, void, incidents: BTreeSet::new(), of_incident: None };
+        let mut related = Related {
+            about: about.clone(),
+            targets,
+            void,
+            incidents: BTreeSet::new(),
+            of_incident: None,
+            own_candidates: None,
+        };
         if let (Some(RecordKind::Proposal), LinkTarget::Record(id)) = (kind, about)
             && id.kind() == RecordKind::Incident
             && hidden.is_empty()
         {
             related.of_incident = self.incident_cases(person, *id).await?;
         }
+        if kind == Some(RecordKind::Evidence) {
+            related.own_candidates = Some(self.own_linking_to(&related.targets).await?);
+        }
         if kind == Some(RecordKind::Incident) {
-            for place in [Position::OWN, Position::RECEIVED] {
-                let evidence = self.all_of(person, RecordKind::Evidence, &|it| related.has(it), place).await?;
-                related
-                    .incidents
-                    .extend(evidence.iter().filter(|it| !it.is_taken_back()).flat_map(RecordView::incidents));
-            }
+            let evidence = self.evidence_linking_to(person, &related.targets).await?;
+            let in_force = evidence.iter().filter(|it| !it.is_taken_back() && related.has(it));
+            related.incidents = in_force.flat_map(RecordView::incidents).collect();
+            related.own_candidates = Some(related.incidents.clone());
         }
         Ok(related)
     }
@@ -113,9 +122,8 @@ impl RecordReader {
             Some(ReadBody::Incident(it)) => Some(IncidentMention::new(it.date, it.place, it.country, None)),
             _ => None,
         };
-        let is_on_it = |record: &RecordView| !record.is_taken_back() && record.incidents().any(|it| it == id);
-        let mut evidence = self.all_of(person, RecordKind::Evidence, &is_on_it, Position::OWN).await?;
-        evidence.extend(self.all_of(person, RecordKind::Evidence, &is_on_it, Position::RECEIVED).await?);
+        let mut evidence = self.evidence_linking_to(person, &[LinkTarget::Record(id)].into()).await?;
+        evidence.retain(|record| !record.is_taken_back());
         let mut linked = BTreeMap::<LinkTarget, Marking>::new();
         for (record, links) in self.with_known_links(person, evidence, &|_| true).await? {
             for link in links {
@@ -125,17 +133,45 @@ impl RecordReader {
         Ok(Some(IncidentCases { incident, attack, linked }))
     }
 
-    /// The own or received evidence in force that has a wanted link, each with those of its wanted links that count
-    /// and that the person may know of.
-    pub(crate) async fn linked_evidence(
+    /// The own and received evidence in force on these targets, each with those of its links to them that count and
+    /// that the person may know of.
+    pub(crate) async fn evidence_on(
         &self,
         person: &SpiffeId,
-        is_wanted: &(dyn Fn(&LinkTarget) -> bool + Sync),
-        place: Position,
+        targets: &BTreeSet<LinkTarget>,
     ) -> Result<Vec<(RecordView, Vec<LinkTarget>)>, AppError> {
-        let has_link = |record: &RecordView| !record.is_taken_back() && record.links().iter().any(is_wanted);
-        let evidence = self.all_of(person, RecordKind::Evidence, &has_link, place).await?;
-        self.with_known_links(person, evidence, is_wanted).await
+        let mut evidence = self.evidence_linking_to(person, targets).await?;
+        evidence.retain(|record| !record.is_taken_back());
+        self.with_known_links(person, evidence, &|link| targets.contains(link)).await
+    }
+
+    /// The received evidence, each with those of its links that count and that the person may know of.
+    pub(crate) async fn received_evidence(
+        &self,
+        person: &SpiffeId,
+    ) -> Result<Vec<(RecordView, Vec<LinkTarget>)>, AppError> {
+        let evidence = self.all_of(person, RecordKind::Evidence, &|_| true, Position::RECEIVED).await?;
+        self.with_known_links(person, evidence, &|_| true).await
+    }
+
+    /// The evidence that the person may see, and that has a link to one of these, whether or not that link counts.
+    async fn evidence_linking_to(
+        &self,
+        person: &SpiffeId,
+        targets: &BTreeSet<LinkTarget>,
+    ) -> Result<Vec<RecordView>, AppError> {
+        let own = self.own_rows_among(person, &self.own_linking_to(targets).await?, None, usize::MAX).await?;
+        let mut evidence = Vec::from_iter(own.into_iter().map(|(_, record)| record));
+        evidence.retain(|record| self.visibility.may_see_view(person, record));
+        self.add_parties(person, evidence.iter_mut().filter_map(RecordView::as_own_mut).collect()).await?;
+        let has_link = |record: &RecordView| record.links().iter().any(|link| targets.contains(link));
+        evidence.extend(self.all_of(person, RecordKind::Evidence, &has_link, Position::RECEIVED).await?);
+        Ok(evidence)
+    }
+
+    async fn own_linking_to(&self, targets: &BTreeSet<LinkTarget>) -> Result<BTreeSet<RecordId>, AppError> {
+        let ids = self.store.records().linking_to(&Vec::from_iter(targets.iter().cloned())).await;
+        Ok(ids.map_err(InternalError::Store)?.into_iter().filter(|id| id.kind() == RecordKind::Evidence).collect())
     }
 
     async fn with_known_links(
@@ -178,7 +214,8 @@ impl RecordReader {
         Ok(known.map(CaseId::to_string).collect())
     }
 
-    /// Own or received records of a base kind that are wanted, and that the person may see.
+    /// Own or received records of a base kind that are wanted, and that the person may see. `is_wanted` cannot ask
+    /// which parties see an own record.
     pub(crate) async fn all_of(
         &self,
         person: &SpiffeId,
@@ -188,7 +225,7 @@ impl RecordReader {
     ) -> Result<Vec<RecordView>, AppError> {
         let mut found = Vec::new();
         loop {
-            let rows = self.rows_from(person, &RecordFilter::of_kind(kind), place).await?;
+            let rows = self.rows_without_parties(person, &RecordFilter::of_kind(kind), place).await?;
             place.below = rows.get(ROWS_PER_PAGE - 1).map(|(position, _)| *position);
             found.extend(
                 rows.into_iter()
@@ -196,6 +233,7 @@ impl RecordReader {
                     .filter(|record| is_wanted(record) && self.visibility.may_see_view(person, record)),
             );
             if place.below.is_none() {
+                self.add_parties(person, found.iter_mut().filter_map(RecordView::as_own_mut).collect()).await?;
                 return Ok(found);
             }
         }

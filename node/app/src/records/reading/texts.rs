@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::personal_data::holdings::{Ended, Place};
+use comity_core::records::conditions::Conditions;
 use comity_core::records::document::{LinkTarget, ReadBody};
 use comity_core::subjects::subject::Subject;
 use comity_core::{RecordId, RecordKind, SpiffeId};
@@ -28,13 +29,18 @@ impl RecordReader {
         let with_lost_shares: BTreeSet<RecordId> = lost_shares.into_iter().map(|(record, _)| record).collect();
         let mut count = 0;
         loop {
-            let rows = self.rows_from(person, &RecordFilter::default(), position).await?;
+            let rows = self.rows_without_parties(person, &RecordFilter::default(), position).await?;
             position.below = rows.get(ROWS_PER_PAGE - 1).map(|(last, _)| *last);
+            let ids = Vec::from_iter(rows.iter().map(|(_, view)| view.id().to_string()));
+            let conditions = self.notes.note_of_each::<Conditions>(&ids).await?;
             for (_, view) in rows.iter().filter(|(_, view)| self.visibility.may_see_view(person, view)) {
                 let mut candidate = Candidate::new(holding(view));
                 candidate.target = (view.kind() == RecordKind::Proposal).then(|| LinkTarget::Record(view.id()));
                 match view {
-                    RecordView::Own(own) => self.add_own_texts(person, &own.row, &mut candidate).await?,
+                    RecordView::Own(own) => {
+                        let conditions = conditions.get(&own.row.id.to_string());
+                        self.add_own_texts(person, &own.row, conditions, &mut candidate).await?;
+                    }
                     RecordView::Received(copy) => {
                         copy.documents.iter().for_each(|it| candidate.add_json(it.text.as_bytes(), None, None));
                     }
@@ -63,7 +69,7 @@ impl RecordReader {
     ) -> Result<Vec<(PersonalDataHit, Option<Subject>)>, AppError> {
         let mut all = Vec::new();
         loop {
-            let rows = self.rows_from(person, &RecordFilter::of_kind(kind), position).await?;
+            let rows = self.rows_without_parties(person, &RecordFilter::of_kind(kind), position).await?;
             position.below = rows.get(ROWS_PER_PAGE - 1).map(|(last, _)| *last);
             for (_, view) in rows.iter().filter(|(_, view)| self.visibility.may_see_view(person, view)) {
                 let subject = if let Some(ReadBody::Proposal(body)) = view.body() { Some(body.subject) } else { None };
@@ -85,9 +91,15 @@ impl RecordReader {
     }
 
     /// INVARIANT: an earlier version or a condition is searched only if the person is cleared for its own marking.
-    async fn add_own_texts(&self, person: &SpiffeId, row: &StoredRecord, to: &mut Candidate) -> Result<(), AppError> {
+    async fn add_own_texts(
+        &self,
+        person: &SpiffeId,
+        row: &StoredRecord,
+        conditions: Option<&Conditions>,
+        to: &mut Candidate,
+    ) -> Result<(), AppError> {
         to.add_json(&row.document.to_json(), None, None);
-        for (text, marking) in self.notes.stored_conditions(row.id).await?.texts() {
+        for (text, marking) in conditions.into_iter().flat_map(Conditions::texts) {
             if self.notes.may_read_condition(person, &marking) {
                 to.add("conditions", text.clone(), Some(&marking));
             }

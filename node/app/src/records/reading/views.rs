@@ -1,12 +1,15 @@
 //! Reads one record or one page of records for a person.
 
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+
 use comity_core::{Marking, RecordId, RecordKind, SpiffeId};
 use comity_store::copies::StoredCopy;
 use comity_store::records::titles::Search;
 
 use crate::error::{AppError, InternalError};
 use crate::records::reading::RecordReader;
-use crate::records::view::{ReceivedCopy, RecordFilter, RecordView};
+use crate::records::view::{OwnRecord, ReceivedCopy, RecordFilter, RecordView};
 use crate::records::{Position, ROWS_PER_PAGE};
 
 impl RecordReader {
@@ -41,6 +44,34 @@ impl RecordReader {
         filter: &RecordFilter,
         place: Position,
     ) -> Result<Vec<(u64, RecordView)>, AppError> {
+        let mut rows = self.rows_without_parties(person, filter, place).await?;
+        self.add_parties(person, rows.iter_mut().filter_map(|(_, record)| record.as_own_mut()).collect()).await?;
+        Ok(rows)
+    }
+
+    /// As [`Self::rows_without_parties`], for the own records among `ids`, which an index has found.
+    pub(super) async fn own_rows_among(
+        &self,
+        person: &SpiffeId,
+        ids: &BTreeSet<RecordId>,
+        below: Option<u64>,
+        limit: usize,
+    ) -> Result<Vec<(u64, RecordView)>, AppError> {
+        let rows = self.store.records().get_many(&Vec::from_iter(ids.iter().copied())).await;
+        let mut rows = rows.map_err(InternalError::Store)?;
+        rows.retain(|row| below.is_none_or(|below| row.position < below));
+        rows.sort_by_key(|row| Reverse(row.position));
+        rows.truncate(limit);
+        Ok(with_positions(self.own_without_parties(person, rows).await?))
+    }
+
+    /// One page. Its own records are those of [`Self::own_without_parties`].
+    pub(super) async fn rows_without_parties(
+        &self,
+        person: &SpiffeId,
+        filter: &RecordFilter,
+        place: Position,
+    ) -> Result<Vec<(u64, RecordView)>, AppError> {
         let kind = filter.kind.map(RecordKind::base);
         let may_want = |id, title: &str| filter.wants_name(id, title);
         let search = Search { kind, below: place.below, limit: ROWS_PER_PAGE };
@@ -59,7 +90,10 @@ impl RecordReader {
             true => self.store.titles().own(search, &may_want).await,
             false => self.store.records().list(kind, place.below, ROWS_PER_PAGE).await,
         };
-        let own = self.own_all(person, rows.map_err(InternalError::Store)?).await?;
-        Ok(own.into_iter().map(|own| (own.row.position, RecordView::Own(Box::new(own)))).collect())
+        Ok(with_positions(self.own_without_parties(person, rows.map_err(InternalError::Store)?).await?))
     }
+}
+
+fn with_positions(own: Vec<OwnRecord>) -> Vec<(u64, RecordView)> {
+    own.into_iter().map(|own| (own.row.position, RecordView::Own(Box::new(own)))).collect()
 }
