@@ -148,11 +148,11 @@ impl Recalls {
             }
             found => found?,
         };
-        let parties = self.store.outbox().ever_received(record).await.map_err(InternalError::Store)?;
-        let dossiers = self.dossiers.addressees_of(Some(author), record).await?.named;
-        if parties.is_empty() && dossiers.is_empty() {
+        if self.has_nothing_to_recall(author, record).await? {
             return Err(self.record_reader.nobody_to_recall_from(&row).await?);
         }
+        let parties = self.store.outbox().ever_received(record).await.map_err(InternalError::Store)?;
+        let dossiers = self.dossiers.addressees_of(Some(author), record).await?.named;
         let marking = Marking { releasable_to: [].into(), ..row.document.marking().clone() };
         let recall = Recall { marking, about: record, reason };
         Document::Recall(recall.clone()).check()?;
@@ -169,7 +169,7 @@ impl Recalls {
         Ok(ApprovalRequest::new(author, action, summary, Some(row.version)))
     }
 
-    /// Whether [`Self::request_recall`] would refuse an own record, because it has never left.
+    /// Whether an own record has never left, as far as the person may know. Its recall is then refused.
     ///
     /// # Errors
     /// The store cannot be read.
