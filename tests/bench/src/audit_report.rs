@@ -27,7 +27,7 @@ pub(super) async fn run(options: &BundleOptions) -> Result<(Vec<Row>, Vec<String
     // The node makes its own files first. It would take a filled store without them for a restored one.
     federation.start(PATIENCE).await?;
     federation.stop(0, PATIENCE).await;
-    append_leaves(&federation, leaves).await?;
+    append_leaves(&federation, leaves, Duration::ZERO).await?;
     federation.start(PATIENCE).await?;
     let mut cases = ["verify", "report"].map(|verb| (verb, Vec::new(), 0.0_f64));
     for _ in 0..ROUNDS {

@@ -2,7 +2,6 @@
 
 use std::time::Duration;
 
-use comity_bench::report::note;
 use comity_bench::verbs::{self, OWN, Then, Verb};
 use comity_core::Role;
 use comity_demo::federation::Federation;
@@ -22,7 +21,6 @@ pub(super) async fn time_all(
 ) -> Result<(), Problem> {
     let mut last_member = OWN;
     for verb in verbs::all()? {
-        note(&format!("interfaces: {}", verb.command));
         if std::mem::replace(&mut last_member, verb.member) != verb.member {
             tokio::time::sleep(DELIVERY).await;
         }

@@ -25,6 +25,7 @@ use crate::list_grow::fixture;
 const PATIENCE: Duration = Duration::from_secs(1_800);
 /// 200,000 leaves for 4,000 records: a year with 800 accesses on each working day.
 const LEAVES_PER_RECORD: u64 = 50;
+const YEAR: Duration = Duration::from_hours(365 * 24);
 const OPEN_BALLOTS: usize = 20;
 /// Pending shares of 1,000 records each, which must not slow the work on others.
 const LARGE_SHARES: usize = 9;
@@ -62,7 +63,7 @@ impl Ministry {
         // The node makes its own files first. It would take a filled store without them for a restored one.
         start_members(federation).await?;
         federation.stop(0, PATIENCE).await;
-        append_leaves(federation, records as u64 * LEAVES_PER_RECORD).await?;
+        append_leaves(federation, records as u64 * LEAVES_PER_RECORD, YEAR).await?;
         start_members(federation).await?;
         approved(federation, OWN, Role::Policy, &["policy", "apply", "--party", &partners(), "reads.cedar"]).await?;
         approved(federation, "DE", Role::Policy, &["policy", "apply", "--party", OWN, "reads.cedar"]).await?;

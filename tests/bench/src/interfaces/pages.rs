@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeSet, VecDeque};
 
-use comity_bench::report::note;
 use comity_bench::verbs::OWN;
 use comity_console::Page;
 use comity_core::Role;
@@ -39,7 +38,6 @@ async fn time_as(federation: &Federation, role: Role, timings: &mut Timings) -> 
         if !seen.insert((page.path, has_query)) {
             continue;
         }
-        note(&format!("interfaces: {address}"));
         let load = async || match browser.get(&address).await? {
             (500.., _) => Err("the console has failed".into()),
             (_, text) => Ok(text),

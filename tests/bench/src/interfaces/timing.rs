@@ -2,6 +2,7 @@
 
 use std::time::{Duration, Instant};
 
+use comity_bench::report::note;
 use comity_bench::verbs::OWN;
 use comity_client::accesses::{Access, AccessFilter, each};
 use comity_client::{CallSettings, ContextsFile, Freshness, Node};
@@ -60,6 +61,7 @@ impl Timings {
         }
         times.sort_unstable();
         let (time, period) = *times.get(turns / 2)?;
+        note(&format!("{:>6} ms  {role}: {interface}", time.as_millis()));
         self.measured.push(Timed { role, interface: interface.to_owned(), time, calls: 0, period });
         output
     }
