@@ -107,8 +107,13 @@ impl Authors {
         self.table_text(n, self.public_part.clone(), random)
     }
 
+    /// Member number `n` tables a subject whose names no other one has.
+    pub fn table_another_subject(&self, n: usize, random: &mut SeededRandom) -> Option<Signed> {
+        self.table_text(n, random_public_part(random), random)
+    }
+
     /// Member number `n` tables a proposal with this public part.
-    pub fn table_text(&self, n: usize, public_part: Vec<u8>, random: &mut SeededRandom) -> Option<Signed> {
+    fn table_text(&self, n: usize, public_part: Vec<u8>, random: &mut SeededRandom) -> Option<Signed> {
         let Author { member, decision, people, .. } = self.author(n)?;
         let text = PublicText { salt: Hex32(random.bytes()), bytes: public_part };
         let command = Command::Table(Table {
@@ -225,6 +230,21 @@ pub async fn commit(federation: &Federation, command: &Signed) -> Result<(), Pro
 /// Whether nodes send such an envelope by themselves: an attestation of time.
 pub fn is_of_a_node(envelope: &str) -> bool {
     envelope.contains("vnd.comity.list.attest-time.")
+}
+
+/// An invented subject of about a kilobyte. Its words are random letters, so it compresses worse than a real one.
+fn random_public_part(random: &mut SeededRandom) -> Vec<u8> {
+    let mut words = |count: usize| {
+        let word = |_| random.bytes::<7>().iter().map(|byte| char::from(b'a' + byte % 26)).collect::<String>();
+        (0..count).map(word).collect::<Vec<_>>().join(" ")
+    };
+    serde_json::json!({
+        "subject": {"kind": "person", "names": [{"full": words(2), "kind": "primary"}, {"full": words(3)}]},
+        "statement_of_case": words(100),
+        "involvement": ["acquires"],
+    })
+    .to_string()
+    .into_bytes()
 }
 
 /// An invented subject of the usual size, about a kilobyte.

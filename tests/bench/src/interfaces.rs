@@ -75,7 +75,7 @@ async fn measure(federation: &mut Federation, records: usize) -> Result<Timings,
     let mut timings = Timings::default();
     // The commands come first, because they make the recalls, dossiers and requests that some pages show.
     commands::time_all(federation, &mut ministry, &mut timings).await?;
-    pages::time_all(federation, &mut timings).await?;
+    pages::time_all(federation, &ministry, &mut timings).await?;
     timings.count_calls(federation).await?;
     Ok(timings)
 }

@@ -45,8 +45,7 @@ impl Rounds {
                 commands.push(self.authors.attest(member, time, self.rules_version, random).ok_or("no members")?);
             }
             for entry in listed_before(round)..listed_before(round + 1) {
-                let text = public_part(random);
-                let table = self.authors.table_text(usize::try_from(entry)?, text, random).ok_or("no members")?;
+                let table = self.authors.table_another_subject(usize::try_from(entry)?, random).ok_or("no members")?;
                 let ballot = table.ballot;
                 commands.push(table);
                 for member in 0..self.authors.count() {
@@ -56,19 +55,4 @@ impl Rounds {
         }
         Ok(commands)
     }
-}
-
-/// An invented subject of about a kilobyte. Its words are random letters, so it compresses worse than a real one.
-fn public_part(random: &mut SeededRandom) -> Vec<u8> {
-    let mut words = |count: usize| {
-        let word = |_| random.bytes::<7>().iter().map(|byte| char::from(b'a' + byte % 26)).collect::<String>();
-        (0..count).map(word).collect::<Vec<_>>().join(" ")
-    };
-    serde_json::json!({
-        "subject": {"kind": "person", "names": [{"full": words(2), "kind": "primary"}, {"full": words(3)}]},
-        "statement_of_case": words(100),
-        "involvement": ["acquires"],
-    })
-    .to_string()
-    .into_bytes()
 }

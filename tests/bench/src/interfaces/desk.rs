@@ -12,6 +12,9 @@ use tokio::process::Command;
 
 use super::timing::person;
 
+/// The exit code of a check that has run to its end, and cannot vouch for everything.
+const INCOMPLETE: i32 = 11;
+
 /// The folder in which commands run.
 pub(super) fn folder(federation: &Federation) -> PathBuf {
     federation.folder.join("desk")
@@ -35,7 +38,7 @@ pub(super) async fn run(
     command.args([COMMAND, "--context", &context, "--config"]).arg(federation.contexts());
     command.arg("--state").arg(federation.folder.join("state")).args(words.iter().map(AsRef::as_ref));
     let output = command.current_dir(folder(federation)).stdin(Stdio::null()).output().await?;
-    if output.status.success() {
+    if matches!(output.status.code(), Some(0 | INCOMPLETE)) {
         return Ok(String::from_utf8(output.stdout)?);
     }
     let errors = String::from_utf8_lossy(&output.stderr);

@@ -65,7 +65,8 @@ impl Ministry {
         federation.stop(0, PATIENCE).await;
         append_leaves(federation, records as u64 * LEAVES_PER_RECORD, YEAR).await?;
         start_members(federation).await?;
-        approved(federation, OWN, Role::Policy, &["policy", "apply", "--party", &partners(), "reads.cedar"]).await?;
+        let parties = format!("{},{OUTSIDER}", partners());
+        approved(federation, OWN, Role::Policy, &["policy", "apply", "--party", &parties, "reads.cedar"]).await?;
         approved(federation, "DE", Role::Policy, &["policy", "apply", "--party", OWN, "reads.cedar"]).await?;
 
         let mut ministry = Self::default();
@@ -78,6 +79,11 @@ impl Ministry {
 
     pub(super) fn remember(&mut self, name: &'static str, values: Vec<String>) {
         self.values.insert(name, values);
+    }
+
+    /// One record, ballot, entry or approval of each sort.
+    pub(super) fn one_of_each(&self) -> impl Iterator<Item = &String> {
+        self.values.values().filter_map(|values| values.first())
     }
 
     /// The words of a command, with values in place of its placeholders.
@@ -139,7 +145,7 @@ impl Ministry {
         let mut random = SeededRandom::fresh()?;
         let mut ballots = Vec::new();
         for turn in 0..OPEN_BALLOTS {
-            let tabling = authors.table(turn, &mut random).ok_or("no members")?;
+            let tabling = authors.table_another_subject(turn, &mut random).ok_or("no members")?;
             commit(federation, &tabling).await?;
             ballots.push(tabling.ballot.to_string());
         }

@@ -40,7 +40,7 @@ pub(crate) async fn write(federation: &Federation, entries: u64) -> Result<(), P
 
 /// One entry: tables and votes twice.
 fn entry(authors: &Authors, turn: usize, random: &mut SeededRandom) -> Result<[Signed; 3], Problem> {
-    let table = authors.table(turn, random).ok_or("no members")?;
+    let table = authors.table_another_subject(turn, random).ok_or("no members")?;
     let ballot = table.ballot;
     let mut vote = |n| authors.vote(n, ballot, Choice::Yes, random).ok_or("no members");
     let votes = (vote(turn)?, vote(turn + 1)?);
