@@ -25,6 +25,7 @@ pub(super) async fn each(
     filter: &Filter,
     mut take: impl FnMut(&Access),
 ) -> Result<(), Failure> {
+    session.output.working("reading the access log");
     let mut unfinished = UnfinishedCalls::default();
     walk(session, filter, Reach::Present, |_, record| {
         let access = Access::read(record).map_err(invalid)?;

@@ -5,13 +5,15 @@ use std::sync::Arc;
 
 use comity_core::audit::access::ArchivedSegment;
 use comity_core::messages::reason::Reason;
-use comity_store::audit::access_log::{AccessFilter, Order, StoredLeaf};
+use comity_store::audit::access_log::{AccessFilter, FoundLeaves, Order, StoredLeaf};
 
 use crate::access_log::{AccessLog, archive_file};
 use crate::error::{AppError, InternalError};
 
 /// The most leaves that one query scans, however few match, so that no query occupies the store for long.
 const SCAN_LEAVES: u64 = 65_536;
+/// A step in the store ends soon after its leaves have this size.
+const STEP_FULL_BYTES: usize = 256 * 1024;
 /// How many segments are read from the store at one time.
 const STEP_SEGMENTS: usize = 1_000;
 
@@ -83,16 +85,19 @@ impl AccessLog {
                 None => None,
             };
             let was_archive = of_archive.is_some();
-            let found = match of_archive {
-                Some(found) => found,
+            let FoundLeaves { leaves: found, is_full } = match of_archive {
+                Some(leaves) => FoundLeaves { is_full: leaves.len() == limit, leaves },
                 // The store keeps a few leaves of an archive that was moved away.
-                None => self.stored.query(filter, order, part.clone(), limit).await.map_err(AppError::of_search)?,
+                None => {
+                    let found = self.stored.query_within(filter, order, part.clone(), limit, STEP_FULL_BYTES).await;
+                    found.map_err(AppError::of_search)?
+                }
             };
             // INVARIANT: leaves that were archived during the query are not passed over.
             if segment.is_none() && self.first_unarchived().await? > archived.max(part.start) {
                 continue;
             }
-            let last = found.last().filter(|_| found.len() == limit).map(|last| last.n);
+            let last = found.last().filter(|_| is_full).map(|last| last.n);
             let rest = match order {
                 Order::OldestFirst => last.map_or(part.end, |last| last + 1)..range.end,
                 Order::NewestFirst => range.start..last.unwrap_or(part.start),

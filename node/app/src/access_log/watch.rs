@@ -11,7 +11,7 @@ use comity_store::audit::access_log::{AccessFilter, Head, Order};
 use tokio::sync::watch;
 
 use crate::access_log::AccessLog;
-use crate::access_log::reading::{STEP_LEAVES, parse_record};
+use crate::access_log::reading::parse_record;
 use crate::access_log::searching::SearchStep;
 use crate::boxed::boxed;
 use crate::error::AppError;
@@ -24,7 +24,7 @@ pub const LOG_RESOURCE: &str = "access-log";
 /// A batch ends when its leaves reach this size. The last leaf may exceed it.
 const BATCH_FULL_BYTES: usize = 512 * 1024;
 /// The most records of one batch.
-const BATCH_MAX_RECORDS: usize = 200;
+const BATCH_MAX_RECORDS: usize = 500;
 
 /// The auditor who reads the log, for the access record.
 #[derive(Debug, Clone)]
@@ -164,10 +164,15 @@ impl AccessWatch {
         let mut records = Vec::new();
         let mut bytes = 0;
         while self.next < end && records.len() < BATCH_MAX_RECORDS && bytes < BATCH_FULL_BYTES {
-            let step = self.log.search_step(&self.filter, Order::OldestFirst, self.next..end, STEP_LEAVES);
+            let limit = BATCH_MAX_RECORDS - records.len();
+            let step = self.log.search_step(&self.filter, Order::OldestFirst, self.next..end, limit);
             let SearchStep { found, rest, .. } = step.await?;
             self.next = rest.start;
             for stored in found {
+                if bytes >= BATCH_FULL_BYTES {
+                    self.next = stored.n;
+                    break;
+                }
                 bytes += stored.leaf.record.len();
                 records.push((stored.n, parse_record(&stored)?));
             }

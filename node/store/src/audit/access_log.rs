@@ -32,6 +32,7 @@ use tokio::sync::{Mutex, Notify, mpsc, watch};
 
 pub use filter::{AccessFilter, ActionFilter, Order};
 pub use handle::AccessLog;
+pub use query::FoundLeaves;
 pub use types::{AccessLogError, Head, Incarnation, RECORD_MAX_BYTES, StoredLeaf, Tampering, WriteProblem};
 pub use verify::{FAULTS_MAX, Verification};
 

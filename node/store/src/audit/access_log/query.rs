@@ -22,6 +22,14 @@ const STEP_LEAVES: usize = 64;
 /// How many runs are searched at a time.
 const STEP_RUNS: usize = 64;
 
+/// The result of a search that may have ended before its range did.
+#[derive(Debug)]
+pub struct FoundLeaves {
+    pub leaves: Vec<StoredLeaf>,
+    /// Whether a limit has ended the search, so that leaves beyond the last one may match.
+    pub is_full: bool,
+}
+
 impl AccessLog {
     /// Leaves in order, from number `from` on.
     #[boxed]
@@ -50,12 +58,25 @@ impl AccessLog {
         stretch: Range<u64>,
         limit: usize,
     ) -> Result<Vec<StoredLeaf>, AccessLogError> {
+        Ok(self.query_within(filter, order, stretch, limit, usize::MAX).await?.leaves)
+    }
+
+    /// Like [`Self::query`], but it also ends soon after the records of its leaves have `full_bytes`.
+    #[boxed]
+    pub async fn query_within(
+        &self,
+        filter: &AccessFilter,
+        order: Order,
+        stretch: Range<u64>,
+        limit: usize,
+        full_bytes: usize,
+    ) -> Result<FoundLeaves, AccessLogError> {
         let connection = self.inner.database.read().await?;
-        let mut search = Search { connection, filter, order, limit, found: Vec::new() };
+        let mut search = Search { connection, filter, order, limit, bytes_left: full_bytes, found: Vec::new() };
         if *filter == AccessFilter::default() {
             // INVARIANT: a changed search index does not hide leaves here.
             search.scan(stretch).await?;
-            return Ok(search.found);
+            return Ok(search.finish());
         }
         let indexed = index::searchable(&mut search.connection).await?;
         let runs = stretch.start..stretch.end.min(indexed);
@@ -70,7 +91,7 @@ impl AccessLog {
                 search.runs(runs).await?;
             }
         }
-        Ok(search.found)
+        Ok(search.finish())
     }
 
     /// The first leaf of a time or later. Leaves are in the order in which they were written, which can differ a little from the order of
@@ -112,7 +133,7 @@ impl AccessFilter {
 
     /// A leaf that cannot be read counts as a match, so that the caller can report it.
     pub fn matches_leaf(&self, leaf: &StoredLeaf) -> bool {
-        leaf.record().map_or(true, |record| self.matches(&record))
+        *self == Self::default() || leaf.record().map_or(true, |record| self.matches(&record))
     }
 
     fn matches(&self, record: &AccessRecord) -> bool {
@@ -128,18 +149,26 @@ struct Search<'a> {
     filter: &'a AccessFilter,
     order: Order,
     limit: usize,
+    bytes_left: usize,
     found: Vec<StoredLeaf>,
 }
 
 impl Search<'_> {
     fn is_done(&self) -> bool {
-        self.found.len() >= self.limit
+        self.found.len() >= self.limit || self.bytes_left == 0
+    }
+
+    fn finish(self) -> FoundLeaves {
+        FoundLeaves { is_full: self.is_done(), leaves: self.found }
     }
 
     /// Adds the leaves that match the filter. They are in order.
     fn take(&mut self, leaves: Vec<StoredLeaf>) {
         let wanted = self.limit - self.found.len();
-        self.found.extend(leaves.into_iter().filter(|leaf| self.filter.matches_leaf(leaf)).take(wanted));
+        for stored in leaves.into_iter().filter(|leaf| self.filter.matches_leaf(leaf)).take(wanted) {
+            self.bytes_left = self.bytes_left.saturating_sub(stored.leaf.record.len());
+            self.found.push(stored);
+        }
     }
 
     /// Reads a range leaf by leaf.
