@@ -42,6 +42,8 @@ mod test_node;
 mod test_quorum;
 mod watchers;
 mod witness;
+#[cfg(test)]
+mod work_tests;
 
 pub use crate::agreed_list::EntriesAmong;
 pub use crate::policies::blocked::BlockedAnswer;

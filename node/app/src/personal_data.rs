@@ -63,7 +63,7 @@ impl Node {
                     found.extend(holdings);
                     searched.push(official);
                 }
-                Place::Approval => searched.push(self.approvals.send_texts(person, &|_| true, &candidates).await?),
+                Place::Approval => searched.push(self.approvals.send_texts(person, &|_, _| true, &candidates).await?),
             }
         }
         found.extend(match entry.map(CaseId::Entry) {

@@ -204,7 +204,7 @@ impl Tasks {
 
     /// The open items, or else those that were ticked off.
     async fn find(&self, asking: TaskQuery<'_>, sources: &[TaskSource]) -> FoundTasks {
-        let TaskQuery { person, now, about, case, with_ticked, .. } = asking;
+        let TaskQuery { person, about, case, with_ticked, .. } = asking;
         let mut found = FoundTasks::default();
         let is_wanted =
             |item: &Item| (case.is_some() || item.is_about_any(about)) && item.ticked.is_some() == with_ticked;
@@ -212,7 +212,7 @@ impl Tasks {
             tracing::error!(source = part.as_str(), %error, "some tasks cannot be worked out");
             found.incomplete.push(Incomplete::Failed { part });
         };
-        let pending = match self.approvals.undecided(person, now).await {
+        let pending = match self.undecided_for(&asking).await {
             Ok(approvals) => PendingApprovals::new(approvals),
             Err(error) => {
                 fail(TaskSource::Approvals, error);

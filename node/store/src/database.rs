@@ -19,6 +19,8 @@ pub(crate) mod server;
 pub(crate) mod sessions;
 pub(crate) mod space;
 pub(crate) mod sql;
+#[cfg(feature = "testing")]
+pub mod sql_counts;
 pub(crate) mod wal_cleanup;
 #[cfg(feature = "testing")]
 pub mod write_faults;

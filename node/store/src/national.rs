@@ -67,6 +67,7 @@ struct Inner {
     sealer: Sealer,
     key_file: KeyFile,
     records: Records,
+    markings: Markings,
     eraser: Eraser,
     outbox: Outbox,
     copies: Copies,
@@ -140,6 +141,7 @@ impl NationalStore {
             member,
             federation,
             records: Records::new(database.clone(), sealer.clone(), member, erasures.clone()),
+            markings: Markings::new(database.clone()),
             eraser: Eraser { database: database.clone(), sealer: sealer.clone(), erasures: erasures.clone() },
             outbox: Outbox::new(database.clone(), sealer.clone()),
             copies: Copies::new(database.clone(), sealer.clone()),
@@ -299,8 +301,8 @@ impl NationalStore {
     }
 
     /// The markings of own records and of copies.
-    pub fn markings(&self) -> Markings {
-        Markings::new(self.inner.database.clone())
+    pub fn markings(&self) -> &Markings {
+        &self.inner.markings
     }
 
     /// When questions, opinions and replies were sent.

@@ -4,6 +4,7 @@
 mod ended_terms;
 pub(crate) mod erasing;
 pub mod feed_steps;
+pub(crate) mod known_markings;
 mod later_decisions;
 pub(crate) mod lost_shares;
 pub(crate) mod lost_version;
@@ -15,12 +16,13 @@ mod revising;
 pub(crate) mod rows;
 pub(crate) mod sealed_title;
 pub(crate) mod sharing;
+pub mod stamps;
 pub(crate) mod tabling;
 pub mod titles;
 pub(crate) mod types;
 pub mod untabled;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use comity_core::records::document::{Document, LinkTarget};
 use comity_core::sharing::share_row::ShareEvent;
@@ -32,7 +34,8 @@ pub use comity_core::sharing::share_row::{Onward, StoredShare};
 pub use ended_terms::EndedTermsByParty;
 pub use later_decisions::LaterDecision;
 pub use types::{
-    InvalidRecordState, LostVersion, NewRecord, NewShare, RecordError, RecordState, Revision, StoredRecord, VersionInfo,
+    EarlierVersions, InvalidRecordState, LostVersion, NewRecord, NewShare, RecordError, RecordState, Revision,
+    StoredRecord, VersionInfo,
 };
 
 use self::revising::{Change, revise};
@@ -274,6 +277,12 @@ impl Records {
         rows::load_all(&mut connection, &self.sealer, &ids).await
     }
 
+    /// The stamps of the own records that are neither erased nor recalls, and of the partners' open copies.
+    #[boxed]
+    pub async fn stamps(&self) -> Result<HashMap<RecordId, stamps::Stamp>, StoreError> {
+        stamps::all(&mut self.database.read().await?).await
+    }
+
     /// The number of records that are not erased.
     #[boxed]
     pub async fn count(&self) -> Result<u64, StoreError> {
@@ -322,6 +331,15 @@ impl Records {
         lost_shares::all(&mut self.database.read().await?).await
     }
 
+    /// Selects the records for which [`Self::terms_of_lost_shares`] can have a result.
+    #[boxed]
+    pub async fn with_reported_copies(&self, ids: &[RecordId]) -> Result<BTreeSet<RecordId>, StoreError> {
+        let keys: Vec<String> = ids.iter().map(ToString::to_string).collect();
+        let select = "SELECT record FROM share WHERE reported_version IS NOT NULL AND record IN ";
+        let rows = select_in(&mut self.database.read().await?, select, None, &keys, "").await?;
+        rows.iter().map(|row| columns::parse_column(row, "record")).collect()
+    }
+
     /// The terms of the lost shares of one record. The result is empty if they are damaged.
     #[boxed]
     pub async fn terms_of_lost_shares(&self, id: RecordId) -> Result<BTreeMap<MemberId, ShareTerms>, StoreError> {
@@ -347,6 +365,17 @@ impl Records {
     /// It was replaced, withdrawn or recalled after the backup from which this store comes.
     pub fn expect_up_to_date(&self, row: &StoredRecord) -> Result<(), RecordError> {
         lost_version::expect_up_to_date(&self.erasures, row)
+    }
+
+    /// The present version of each of these records, unless it is taken back or has a [`LostVersion`]. Nothing is
+    /// decrypted for that.
+    #[boxed]
+    pub async fn versions_in_force(&self, ids: &[RecordId]) -> Result<BTreeMap<RecordId, VersionId>, StoreError> {
+        let keys: Vec<String> = ids.iter().map(ToString::to_string).collect();
+        let select = "SELECT id, version FROM record
+                      WHERE state <> 'withdrawn' AND recalled_at IS NULL AND in_doubt = 0 AND id IN ";
+        let rows = select_in(&mut self.database.read().await?, select, None, &keys, "").await?;
+        rows.iter().map(|row| Ok((columns::parse_column(row, "id")?, columns::parse_column(row, "version")?))).collect()
     }
 
     /// When each of these records was created. Nothing is decrypted for that.
@@ -377,6 +406,17 @@ impl Records {
     pub async fn version(&self, id: RecordId, version: VersionId) -> Result<Option<Document>, StoreError> {
         let document = rows::document(&mut self.database.read().await?, &self.sealer, id, version).await;
         Ok(self.sealer.unless_damaged(id, document)?.flatten())
+    }
+
+    /// The versions of these records before their present ones, the first one first. Damaged ones are left out.
+    #[boxed]
+    pub async fn earlier_versions(&self, records: &[&StoredRecord]) -> Result<EarlierVersions, StoreError> {
+        let revised = records.iter().filter(|record| record.ordinal > 1);
+        let present: BTreeMap<RecordId, u64> = revised.map(|record| (record.id, record.ordinal)).collect();
+        if present.is_empty() {
+            return Ok(EarlierVersions::new());
+        }
+        rows::earlier_versions(&mut self.database.read().await?, &self.sealer, &present).await
     }
 
     /// The versions of a record, the first one first.

@@ -28,6 +28,7 @@ pub(crate) struct SearchOptions {
 
 pub(super) async fn run(options: SearchOptions, session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;
+    session.output.working("searching all that this node holds");
     let found = PersonalDataHits::find(&node, &options.name.join(" "), options.limit.get()).await.explained()?;
     session.output.show(&found, |style| page(style, &found))
 }

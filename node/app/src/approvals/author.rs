@@ -7,6 +7,7 @@ use comity_store::approvals::Approval;
 use crate::action::RevocationTest;
 use crate::approvals::Approvals;
 use crate::error::AppError;
+use crate::records::visibility::approval_basis::ApprovalBasis;
 
 impl Approvals {
     /// Comes before the node serves. Only the first call counts.
@@ -15,7 +16,12 @@ impl Approvals {
     }
 
     /// INVARIANT: an action is carried out only if its author could still request it. Otherwise one person would decide.
-    pub(super) async fn ensure_author_may_ask(&self, approval: &Approval, action: &Action) -> Result<(), AppError> {
+    pub(super) async fn ensure_author_may_ask(
+        &self,
+        approval: &Approval,
+        action: &Action,
+        basis: &ApprovalBasis,
+    ) -> Result<(), AppError> {
         let is_revoked = self.revocation_test.get().is_some_and(|test| match &approval.author_chain {
             Some(chain) => test.is_revoked(chain),
             None => test.has_revoked_since(approval.created),
@@ -26,7 +32,7 @@ impl Approvals {
             return Err(AppError::Precondition { reason: Reason::AuthorRevoked, problem: problem.to_owned() });
         }
         self.pins.ensure_author_is_pinned(approval)?;
-        if self.records.visibility.visible_basis(&approval.author, approval, action).await?.is_none() {
+        if !self.records.visibility.may_see_approval(&approval.author, approval, action, basis).await? {
             let problem = "its author is no longer cleared for what it is about: refuse it, and have a colleague \
                 request it";
             return Err(AppError::Precondition { reason: Reason::AuthorNotCleared, problem: problem.to_owned() });

@@ -232,8 +232,11 @@ impl Approvals {
         Ok(match &item.next {
             Next::Fail(obstacle) => self.ineffective_reason(shown.action, Some(obstacle)),
             Next::Planned(_) => IneffectiveReason::default(),
-            Next::Unconfirmed | Next::Nothing => self
-                .ineffective_reason(shown.action, self.obstacle(person, shown.approval, shown.action).await?.as_ref()),
+            Next::Unconfirmed | Next::Nothing => {
+                let basis = self.records.visibility.basis_of(shown.approval, shown.action).await?;
+                let obstacle = self.obstacle(person, shown.approval, shown.action, &basis).await?;
+                self.ineffective_reason(shown.action, obstacle.as_ref())
+            }
         })
     }
 }

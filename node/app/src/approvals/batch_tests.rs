@@ -397,7 +397,7 @@ async fn whoever_is_not_cleared_for_one_item_learns_nothing_of_the_set() {
 
     let (approvals, query) = (&node.approvals, ItemQuery { size: 10, ..ItemQuery::default() });
     assert!(approvals.approvals(&approver(), false, Some(&open.to_string()), "", 10).await.unwrap().0.is_empty());
-    assert!(approvals.undecided(&approver(), comity_system::now()).await.unwrap().is_empty());
+    assert!(approvals.undecided(&approver(), comity_system::now(), &|_| true).await.unwrap().is_empty());
     assert!(matches!(approvals.approval_items(&approver(), &id, &query).await, Err(AppError::NotFound("approval"))));
     assert!(matches!(node.approve_with(&id, striking(&[2])).await, Err(AppError::NotFound("approval"))));
     let left = request_tabling(&node, &[secret]).await.unwrap().left_out;

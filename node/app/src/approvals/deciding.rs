@@ -70,7 +70,7 @@ impl Approvals {
             (ApprovalState::Pending, Action::Pins(action)) => pins::ensure_may_approve(action, approver, key)?,
             _ => {}
         }
-        self.ensure_may_begin(&waiting.approval, &waiting.action).await?;
+        self.ensure_may_begin(&waiting.approval, &waiting.action, &waiting.basis).await?;
         waiting.ensure_conditions_are_readable()?;
         // INVARIANT: the approver approves exactly the details that they saw.
         if waiting.approval.state == ApprovalState::Pending

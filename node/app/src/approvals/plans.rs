@@ -15,6 +15,7 @@ use crate::error::{AppError, InternalError};
 use crate::onward::GrantRecord;
 use crate::plan::{ActionObstacle, PlanContext, PlanResult};
 use crate::records::sharing::plans::RecordPlan;
+use crate::records::visibility::approval_basis::ApprovalBasis;
 use crate::rollback_check::restore::LossPlan;
 
 impl Approvals {
@@ -25,11 +26,12 @@ impl Approvals {
         reader: &SpiffeId,
         approval: &Approval,
         action: &Action,
+        basis: &ApprovalBasis,
     ) -> Result<Option<ActionObstacle>, AppError> {
         let context = PlanContext::Page { approval, reader };
         let mut planned = self.plan(context, action).await;
         if planned.is_ok() && context.is_open() {
-            planned = self.ensure_may_begin(approval, action).await.map_err(ActionObstacle::from);
+            planned = self.ensure_may_begin(approval, action, basis).await.map_err(ActionObstacle::from);
         }
         match planned {
             Ok(()) => Ok(None),
@@ -50,11 +52,12 @@ impl Approvals {
         reader: &SpiffeId,
         approval: &Approval,
         action: &Action,
+        basis: &ApprovalBasis,
     ) -> Result<Option<Reason>, AppError> {
         if !can_lapse(approval) {
             return Ok(None);
         }
-        self.lapse_by(approval, action, self.obstacle(reader, approval, action).await?.as_ref()).await
+        self.lapse_by(approval, action, self.obstacle(reader, approval, action, basis).await?.as_ref()).await
     }
 
     /// Like [`Self::lapse`], with the action's [`Self::obstacle`].
@@ -80,12 +83,17 @@ impl Approvals {
     }
 
     /// What is checked before an approval is claimed, so that it stays pending.
-    pub(super) async fn ensure_may_begin(&self, approval: &Approval, action: &Action) -> Result<(), AppError> {
+    pub(super) async fn ensure_may_begin(
+        &self,
+        approval: &Approval,
+        action: &Action,
+        basis: &ApprovalBasis,
+    ) -> Result<(), AppError> {
         // One with an outcome was submitted before, and may have taken effect.
         if approval.state != ApprovalState::Pending || approval.outcome.is_some() {
             return Ok(());
         }
-        self.ensure_author_may_ask(approval, action).await?;
+        self.ensure_author_may_ask(approval, action, basis).await?;
         self.ensure_node_key_is_free(action).await
     }
 

@@ -53,7 +53,7 @@ impl Approvals {
         let whole = depth != Depth::List;
         let signing = self.signing(&approval, &action, whole).await?;
         let act = self.act(ShownAction::new(&approval, &action, &basis)).await?;
-        let obstacle = if whole { self.obstacle(person, &approval, &action).await? } else { None };
+        let obstacle = if whole { self.obstacle(person, &approval, &action, &basis).await? } else { None };
         let lapse = match depth {
             Depth::Whole => self.lapse_by(&approval, &action, obstacle.as_ref()).await?,
             Depth::List | Depth::Decision => None,
@@ -181,7 +181,7 @@ impl Approvals {
                 let Some(basis) = self.records.visibility.visible_basis(person, &approval, &action).await? else {
                     continue;
                 };
-                let lapse = self.lapse(person, &approval, &action).await?;
+                let lapse = self.lapse(person, &approval, &action, &basis).await?;
                 let view = self.view_in_list(person, UndecidedApproval { approval, action, basis, lapse }).await?;
                 items += view.set.as_ref().map_or(0, |set| set.counts.items);
                 views.push(view);
@@ -202,29 +202,24 @@ impl Approvals {
         Ok(self.keys_of(person, action).await?.contains(&RequestKey::DelistingRefusal(request)))
     }
 
-    /// The approvals that a person may see, and that run or have not expired.
+    /// The wanted approvals that a person may see, and that run or have not expired.
     pub(crate) async fn undecided(
         &self,
         person: &SpiffeId,
         now: Timestamp,
+        is_wanted: &(dyn Fn(&Action) -> bool + Sync),
     ) -> Result<Vec<UndecidedApproval>, AppError> {
-        let (mut below, mut undecided) = (None, Vec::new());
-        loop {
-            let found = self.store.approvals().undecided(now, below, ROWS_PER_PAGE).await;
-            let found = found.map_err(InternalError::Store)?;
-            below = found.get(ROWS_PER_PAGE - 1).map(|last| last.position);
-            let is_undecided = |it: &Approval| it.state == ApprovalState::Running || !it.has_expired(now);
-            for approval in found.into_iter().filter(is_undecided) {
-                let action = self.records.visibility.action_for(person, &approval).await?;
-                if let Some(basis) = self.records.visibility.visible_basis(person, &approval, &action).await? {
-                    let lapse = self.lapse(person, &approval, &action).await?;
-                    undecided.push(UndecidedApproval { approval, action, basis, lapse });
-                }
-            }
-            if below.is_none() {
-                return Ok(undecided);
+        let mut undecided = Vec::new();
+        for approval in self.store.approvals().all_undecided(now).await.map_err(InternalError::Store)? {
+            let action = self.records.visibility.action_for(person, &approval).await?;
+            if is_wanted(&action)
+                && let Some(basis) = self.records.visibility.visible_basis(person, &approval, &action).await?
+            {
+                let lapse = self.lapse(person, &approval, &action, &basis).await?;
+                undecided.push(UndecidedApproval { approval, action, basis, lapse });
             }
         }
+        Ok(undecided)
     }
 
     /// The ids of an approval's records, ballots, entries or policies, for the access log.

@@ -6,12 +6,12 @@ use comity_core::approvals::action::{Action, BatchAction};
 use comity_core::messages::reason::Reason;
 use comity_core::{SpiffeId, Timestamp};
 use comity_store::approvals::request_id::RequestId;
-use comity_store::approvals::{Approval, ApprovalState, NewApproval};
+use comity_store::approvals::{Approval, NewApproval};
 
 use crate::action::{ApprovalRequest, Author};
 use crate::approvals::keys::RequestKey;
 use crate::approvals::view::{ApprovalView, Depth};
-use crate::approvals::{Approvals, ROWS_PER_PAGE, read_action};
+use crate::approvals::{Approvals, read_action};
 use crate::ballots::batches::batch_requests::BatchRequest;
 use crate::ballots::planning::batch_items::Next;
 use crate::boxed::boxed;
@@ -97,19 +97,14 @@ impl Approvals {
         person: &SpiffeId,
         keys: &BTreeSet<RequestKey>,
     ) -> Result<BTreeMap<RequestKey, String>, AppError> {
-        let now = comity_system::now();
         let mut found = BTreeMap::new();
-        let mut below = None;
-        let mut is_at_end = keys.is_empty();
-        while !is_at_end {
-            let page = self.store.approvals().undecided(now, below, ROWS_PER_PAGE).await;
-            let page = page.map_err(InternalError::Store)?;
-            below = page.last().map(|last| last.position);
-            is_at_end = page.len() < ROWS_PER_PAGE;
-            for approval in page.iter().filter(|it| it.state == ApprovalState::Running || !it.has_expired(now)) {
-                let blocked = self.blocked_by(person, approval, keys).await?;
-                found.extend(blocked.into_iter().map(|key| (key, approval.id.clone())));
-            }
+        if keys.is_empty() {
+            return Ok(found);
+        }
+        let undecided = self.store.approvals().all_undecided(comity_system::now()).await;
+        for approval in &undecided.map_err(InternalError::Store)? {
+            let blocked = self.blocked_by(person, approval, keys).await?;
+            found.extend(blocked.into_iter().map(|key| (key, approval.id.clone())));
         }
         Ok(found)
     }
@@ -130,10 +125,13 @@ impl Approvals {
             let items = set.numbered().filter(|(_, item)| RequestKey::of_command(item).as_ref().is_some_and(blocks));
             numbers.extend(items.map(|(number, _)| number));
         }
-        if (keys.is_empty() && numbers.is_empty())
-            || self.records.visibility.visible_basis(person, approval, &action).await?.is_none()
-            || self.lapse(person, approval, &action).await?.is_some()
-        {
+        if keys.is_empty() && numbers.is_empty() {
+            return Ok(Vec::new());
+        }
+        let Some(basis) = self.records.visibility.visible_basis(person, approval, &action).await? else {
+            return Ok(Vec::new());
+        };
+        if self.lapse(person, approval, &action, &basis).await?.is_some() {
             return Ok(Vec::new());
         }
         if let Action::Set(set) = &action {

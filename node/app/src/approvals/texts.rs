@@ -16,6 +16,7 @@ use crate::error::{AppError, InternalError};
 use crate::personal_data::reading::{Candidate, Candidates, PersonalDataHit};
 use crate::recalls::erasure::{ErasurePreview, REFERENCES_MAX};
 use crate::recalls::many_erasures::ErasuresPreview;
+use crate::records::waiting_document::waiting_document;
 
 impl Approvals {
     /// What prevents the erasure of an own record, and what would remain or has remained.
@@ -56,14 +57,17 @@ impl Approvals {
         person: &SpiffeId,
         records: &BTreeSet<RecordId>,
     ) -> Result<Vec<(ErasureResidue, Option<Marking>)>, AppError> {
-        let candidates = Candidates::new(None);
-        // Approvals about an erased record are left out, because the erasure removes their texts.
-        let erased: Vec<_> = records.iter().map(|id| self.recalls.with_ballots(*id)).collect();
-        self.send_texts(person, &|action| !erased.iter().any(|record| record.concerns(action)), &candidates).await?;
         let mut ids = BTreeSet::new();
         for id in records {
             ids.extend(self.recalls.ids_that_lose_their_name(person, *id).await?);
         }
+        // Approvals about an erased record are left out, because the erasure removes their texts.
+        let erased: Vec<_> = records.iter().map(|id| self.recalls.with_ballots(*id)).collect();
+        let is_wanted = |approval: &Approval, action: &Action| {
+            may_mention(approval, action, &ids) && !erased.iter().any(|record| record.concerns(action))
+        };
+        let candidates = Candidates::new(None);
+        self.send_texts(person, &is_wanted, &candidates).await?;
         let others = candidates.mentioning(&ids).await?.into_iter().take(REFERENCES_MAX);
         Ok(others.map(|other| (ErasureResidue::Approval { approval: other.id }, other.marking)).collect())
     }
@@ -72,7 +76,7 @@ impl Approvals {
     pub(crate) async fn send_texts(
         &self,
         person: &SpiffeId,
-        is_wanted: &(dyn Fn(&Action) -> bool + Sync),
+        is_wanted: &(dyn Fn(&Approval, &Action) -> bool + Sync),
         to: &Candidates,
     ) -> Result<Searched, AppError> {
         let mut count = 0;
@@ -83,7 +87,7 @@ impl Approvals {
             below = Some(last.position);
             for approval in page {
                 let action = self.records.visibility.action_for(person, &approval).await?;
-                if is_wanted(&action)
+                if is_wanted(&approval, &action)
                     && let Some(candidate) = self.texts_of(person, approval, action).await?
                 {
                     to.send(candidate).await?;
@@ -137,4 +141,20 @@ impl Approvals {
         }
         Ok(Some(candidate))
     }
+}
+
+/// False if none of an approval's texts has one of these ids. It spares asking who may see the approval.
+fn may_mention(approval: &Approval, action: &Action, ids: &BTreeSet<String>) -> bool {
+    // These have further texts, which are stored apart from the approval.
+    if approval.kind == ApprovalKind::Review || matches!(action, Action::Set(_)) {
+        return true;
+    }
+    let mut texts = Candidate::new(PersonalDataHit::new(Place::Approval, String::new(), ""));
+    texts.add_json(&approval.payload, None, None);
+    if let Some(Ok(Some(waiting))) = action.correction().map(|_| waiting_document(approval)) {
+        texts.add_json(&waiting.to_json(), None, None);
+    }
+    texts.add("request", approval.summary.clone(), None);
+    approval.outcome.iter().for_each(|outcome| texts.add("outcome", outcome.english.clone(), None));
+    !texts.mentioned_ids().is_disjoint(ids)
 }

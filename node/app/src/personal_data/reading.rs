@@ -140,6 +140,11 @@ impl Candidate {
         self.texts.extend(other.texts);
     }
 
+    /// The ids in all its texts.
+    pub(crate) fn mentioned_ids(&self) -> BTreeSet<String> {
+        self.texts.iter().flat_map(|it| mentioned_ids(&it.text)).collect()
+    }
+
     /// `None` if it neither has the name nor mentions an id.
     fn compare(self, mut search: Option<&mut ProseSearch>) -> Option<ComparedCandidate> {
         let mut holding = self.holding;

@@ -71,8 +71,19 @@ impl Recalls {
         // Versions are numbered among those that the person may see, so that no number tells of a hidden one.
         let mut number = 0;
         let mut bytes = 0;
-        for info in self.store.records().versions(id).await.map_err(InternalError::Store)? {
-            let Some(shown) = self.record_reader.show_version(person, id, info.version).await? else { continue };
+        let versions = match row.ordinal {
+            1 => vec![(row.version, row.written)],
+            _ => {
+                let all = self.store.records().versions(id).await.map_err(InternalError::Store)?;
+                all.into_iter().map(|info| (info.version, info.at)).collect()
+            }
+        };
+        for (version, written) in versions {
+            let shown = match version == row.version {
+                true => Some(self.record_reader.show_document(person, row.clone()).await?),
+                false => self.record_reader.show_version(person, id, version).await?,
+            };
+            let Some(shown) = shown else { continue };
             number += 1;
             if number < first {
                 continue;
@@ -85,11 +96,11 @@ impl Recalls {
             bytes += document.len();
             exported.marking = exported.marking.combine(shown.marking());
             exported.versions.push(ExportedVersion {
-                version: info.version,
-                written: info.at,
+                version,
+                written,
                 marking: shown.marking().clone(),
                 document,
-                releases: releases.iter().filter(|release| release.version == info.version).copied().collect(),
+                releases: releases.iter().filter(|release| release.version == version).copied().collect(),
             });
         }
         if with_sources {

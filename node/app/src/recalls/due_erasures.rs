@@ -9,22 +9,23 @@ use std::time::Duration;
 use comity_core::approvals::action::BulkErasure;
 use comity_core::approvals::outcome::Outcome;
 use comity_core::audit::access::{APPROVER_PREFIX, AccessedResource, RECORD_ERASED};
+use comity_core::personal_data::erased_record::ErasedRecord;
 use comity_core::personal_data::erasure::{ErasureObstacle, ErasureResidue};
 use comity_core::records::document::Recall;
-use comity_core::sharing::dossier::DossierChange;
 use comity_core::sharing::recall::Answer;
 use comity_core::values::canonical::Hex32;
 use comity_core::values::code::Code as _;
 use comity_core::{Marking, RecordId, SpiffeId, VersionId};
 use comity_store::approvals::{Approval, StoredOutcome};
 use comity_store::notes::NoteKind;
-use comity_store::records::{RecordError, StoredRecord};
+use comity_store::records::StoredRecord;
+use futures::future::join_all;
 use serde::{Deserialize, Serialize};
 use tokio_util::sync::CancellationToken;
 
 use crate::error::{AppError, InternalError};
 use crate::recalls::many_erasures::{each_once, passes};
-use crate::recalls::uses::UsesFor;
+use crate::recalls::uses::{PossibleUses, UsesFor};
 use crate::recalls::{Recalls, UNREACHABLE_AFTER_SECONDS};
 use crate::records::notes::stored::Note;
 
@@ -158,84 +159,97 @@ impl Recalls {
         // Erasing one record can remove the obstacle of another, so repeat until nothing changes.
         let mut has_stepped = true;
         while std::mem::take(&mut has_stepped) {
-            let all = self.due_erasures().await?;
-            let ids = Vec::from_iter(all.iter().filter(|(_, due)| !due.is_stopped).map(|(record, _)| *record));
-            for row in self.store.records().get_many(&ids).await.map_err(InternalError::Store)? {
-                let Some(due) = all.get(&row.id) else { continue };
-                let chosen = all.iter().filter(|(_, other)| other.seed == due.seed && !other.is_stopped);
-                let step = self.next_step(&row, due, &chosen.map(|(record, _)| *record).collect()).await?;
-                self.take(step, &row, due).await?;
-                has_stepped |= step != Step::Wait;
+            let mut by_approval = BTreeMap::<Hex32, (DueErasure, BTreeMap<RecordId, VersionId>)>::new();
+            for (record, due) in self.due_erasures().await?.into_iter().filter(|(_, due)| !due.is_stopped) {
+                let version = due.version;
+                by_approval.entry(due.seed).or_insert((due, BTreeMap::new())).1.insert(record, version);
+            }
+            for (due, versions) in by_approval.values() {
+                has_stepped |= self.take_steps(due, versions).await?;
             }
         }
         Ok(())
     }
 
-    async fn next_step(
+    /// Takes one step for each record of one approval. Returns whether any record did not have to wait.
+    async fn take_steps(&self, due: &DueErasure, versions: &BTreeMap<RecordId, VersionId>) -> Result<bool, AppError> {
+        let steps = self.next_steps(&due.author, versions).await?;
+        let mut to_erase = Vec::new();
+        for (row, step) in &steps {
+            let record = row.id;
+            let Some(&version) = versions.get(&record) else { continue };
+            match step {
+                Step::Wait => {}
+                Step::Stop => {
+                    let stopped = DueErasure { is_stopped: true, version, ..due.clone() };
+                    self.record_notes.add_notes(&due.author, vec![(record, stopped)]).await?;
+                }
+                Step::Recall => {
+                    let marking = Marking { releasable_to: [].into(), ..row.document.marking().clone() };
+                    let recall = Recall { marking, about: record, reason: RECALL_REASON.to_owned() };
+                    self.store.recalls().start_all(vec![self.drawn_recall(&due.author, recall, due.seed)]).await?;
+                    self.notify_recalls();
+                }
+                Step::Erase => to_erase.push((self.with_ballots(record), version)),
+            }
+        }
+        if !to_erase.is_empty() {
+            self.erase_and_log(to_erase, &due.approver).await?;
+        }
+        Ok(steps.iter().any(|(_, step)| *step != Step::Wait))
+    }
+
+    async fn next_steps(
         &self,
-        row: &StoredRecord,
-        due: &DueErasure,
-        chosen: &BTreeSet<RecordId>,
-    ) -> Result<Step, AppError> {
-        let parties = self.parties_of(row.id).await?;
-        let is_kept = parties.iter().any(|it| it.answer.is_some_and(|answer| answer != Answer::Destroyed));
-        if row.version != due.version || is_kept {
-            return Ok(Step::Stop);
+        author: &SpiffeId,
+        versions: &BTreeMap<RecordId, VersionId>,
+    ) -> Result<Vec<(StoredRecord, Step)>, AppError> {
+        let ids: Vec<RecordId> = versions.keys().copied().collect();
+        let mut steps = Vec::new();
+        let mut answered = Vec::new();
+        for row in self.store.records().get_many(&ids).await.map_err(InternalError::Store)? {
+            let parties = self.parties_of(row.id).await?;
+            let is_kept = parties.iter().any(|it| it.answer.is_some_and(|answer| answer != Answer::Destroyed));
+            if versions.get(&row.id) != Some(&row.version) || is_kept {
+                steps.push((row, Step::Stop));
+            } else if parties.iter().any(|it| it.answer.is_none()) {
+                steps.push((row, Step::Wait));
+            } else {
+                answered.push(row);
+            }
         }
         // A party can be silent for years, and the other obstacles take long to find.
-        if parties.iter().any(|it| it.answer.is_none()) {
-            return Ok(Step::Wait);
+        if answered.is_empty() {
+            return Ok(steps);
         }
-        // Whether an authority was told is known only of the dossiers that the author may see.
-        let dossiers = self.dossiers.addressees_of(Some(&due.author), row.id).await?;
-        let mut obstacles = self.obstacles(row, &BTreeSet::new(), UsesFor::Node).await?;
-        obstacles.extend(self.obstacles(row, &BTreeSet::new(), UsesFor::Approver(&due.author)).await?);
-        let needs_recall =
-            |it: &ErasureObstacle| matches!(it, ErasureObstacle::NotRecalled | ErasureObstacle::WritableDossier { .. });
-        Ok(if dossiers.has_hidden() || !obstacles.iter().all(|obstacle| passes(obstacle, row, chosen)) {
-            Step::Stop
-        } else if row.recalled.is_none() && obstacles.iter().any(needs_recall) {
-            Step::Recall
-        } else if obstacles.is_empty() && !self.has_untold_authority(row.id, &due.author).await? {
-            Step::Erase
-        } else {
-            Step::Wait
-        })
+        let for_node = self.possible_uses(UsesFor::Node, &ids).await?;
+        let for_author = self.possible_uses(UsesFor::Approver(author), &ids).await?;
+        let chosen = ids.into_iter().collect();
+        for row in answered {
+            let mut obstacles = self.obstacles(&row, &BTreeSet::new(), &for_node).await?;
+            obstacles.extend(self.obstacles(&row, &BTreeSet::new(), &for_author).await?);
+            let step = step_after_answers(&row, &obstacles, &chosen, &for_author);
+            steps.push((row, step));
+        }
+        Ok(steps)
     }
 
-    /// Whether an authority has the record as an exhibit, and was not told that it is taken back. A single erasure does
-    /// not wait for that, because its people decide after the recall.
-    async fn has_untold_authority(&self, record: RecordId, reader: &SpiffeId) -> Result<bool, AppError> {
-        let dossiers = self.dossiers.dossiers(reader, &|_, _| true).await?;
-        let mut untold = dossiers.iter().flat_map(|dossier| &dossier.changes).filter(|view| view.told.is_none());
-        Ok(untold.any(|view| matches!(view.change, DossierChange::ExhibitWithdrawn { record: of, .. } if of == record)))
-    }
-
-    async fn take(&self, step: Step, row: &StoredRecord, due: &DueErasure) -> Result<(), AppError> {
-        let record = row.id;
-        match step {
-            Step::Wait => {}
-            Step::Stop => {
-                let stopped = DueErasure { is_stopped: true, ..due.clone() };
-                self.record_notes.add_notes(&due.author, vec![(record, stopped)]).await?;
-            }
-            Step::Recall => {
-                let marking = Marking { releasable_to: [].into(), ..row.document.marking().clone() };
-                let recall = Recall { marking, about: record, reason: RECALL_REASON.to_owned() };
-                self.store.recalls().start_all(vec![self.drawn_recall(&due.author, recall, due.seed)]).await?;
-                self.notify_recalls();
-            }
-            Step::Erase => {
-                let erased = self.store.eraser().erase(self.with_ballots(record), due.version, comity_system::now());
-                match erased.await {
-                    // The record was edited, fetched or tabled just now. The next step deals with that.
-                    Err(RecordError::Conflict { .. } | RecordError::BeingTabled { .. }) => return Ok(()),
-                    erased => erased?,
-                }
-                let because = vec![format!("{APPROVER_PREFIX}{}", due.approver)];
-                let touched = vec![AccessedResource { because, ..AccessedResource::record(record, None).by("erased") }];
-                self.access_log.record_own(RECORD_ERASED, "this node".to_owned(), None, touched).await?;
-            }
+    async fn erase_and_log(
+        &self,
+        records: Vec<(ErasedRecord, VersionId)>,
+        approver: &SpiffeId,
+    ) -> Result<(), AppError> {
+        let ids: Vec<RecordId> = records.iter().map(|(erased, _)| erased.record).collect();
+        // The next step deals with a record that was edited, fetched or tabled just now.
+        let refused = self.store.eraser().erase_all(records, comity_system::now()).await?;
+        let leaves = ids.into_iter().filter(|record| !refused.contains_key(record)).map(|record| {
+            let because = vec![format!("{APPROVER_PREFIX}{approver}")];
+            let touched = vec![AccessedResource { because, ..AccessedResource::record(record, None).by("erased") }];
+            self.access_log.record_own(RECORD_ERASED, "this node".to_owned(), None, touched)
+        });
+        // Leaves that are appended at the same time share a commit, so a crash can hardly come between them.
+        for appended in join_all(leaves).await {
+            appended?;
         }
         Ok(())
     }
@@ -263,5 +277,28 @@ impl Recalls {
     async fn due_erasures(&self) -> Result<BTreeMap<RecordId, DueErasure>, AppError> {
         let notes = self.record_notes.all_notes::<DueErasure>().await?;
         Ok(notes.into_iter().filter_map(|(record, due)| Some((record.parse().ok()?, due))).collect())
+    }
+}
+
+/// The step for a record whose recall, if it has one, every party has answered.
+fn step_after_answers(
+    row: &StoredRecord,
+    obstacles: &[ErasureObstacle],
+    chosen: &BTreeSet<RecordId>,
+    for_author: &PossibleUses<'_>,
+) -> Step {
+    // Whether an authority was told is known only of the dossiers that the author may see.
+    let has_hidden_dossier = for_author.addressees.get(&row.id).is_some_and(|dossiers| dossiers.has_hidden());
+    let needs_recall =
+        |it: &ErasureObstacle| matches!(it, ErasureObstacle::NotRecalled | ErasureObstacle::WritableDossier { .. });
+    if has_hidden_dossier || !obstacles.iter().all(|obstacle| passes(obstacle, row, chosen)) {
+        Step::Stop
+    } else if row.recalled.is_none() && obstacles.iter().any(needs_recall) {
+        Step::Recall
+    // A single erasure does not wait until an authority is told, because its people decide after the recall.
+    } else if obstacles.is_empty() && !for_author.has_untold_withdrawal(row.id) {
+        Step::Erase
+    } else {
+        Step::Wait
     }
 }

@@ -1,6 +1,6 @@
 //! The erasure of an own record: the request, what prevents it, and what remains.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use comity_core::approvals::action::{Erasure, RecallAction};
 use comity_core::approvals::outcome::Outcome;
@@ -18,9 +18,8 @@ use comity_store::records::StoredRecord;
 use crate::action::ApprovalRequest;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::personal_data::reading::Candidates;
 use crate::plan::{ActionObstacle, PlanContext, PlanResult};
-use crate::recalls::uses::UsesFor;
+use crate::recalls::uses::{PossibleUses, UsesFor};
 use crate::recalls::{Recalls, answer_statement};
 use crate::restored;
 
@@ -49,7 +48,8 @@ impl Recalls {
         let mut obstacles = Vec::new();
         if !is_erased {
             let row = self.record_visibility.own_row(person, id).await?;
-            obstacles = self.obstacles(&row, &BTreeSet::new(), UsesFor::Requester(person)).await?;
+            let possible = self.possible_uses(UsesFor::Requester(person), &[id]).await?;
+            obstacles = self.obstacles(&row, &BTreeSet::new(), &possible).await?;
         }
         let own =
             self.record_visibility.marking_history(id).await?.pop().ok_or(AppError::NotFound(id.kind().as_str()))?;
@@ -69,15 +69,12 @@ impl Recalls {
         person: &SpiffeId,
         erased: &[RecordId],
     ) -> Result<Vec<(ErasureResidue, Marking)>, AppError> {
-        let candidates = Candidates::new(None);
-        self.send_own_records(person, BTreeMap::new(), &candidates).await?;
-        self.send_copies(person, &candidates).await?;
         let mut ids = BTreeSet::new();
         for id in erased {
             ids.extend(self.ids_that_lose_their_name(person, *id).await?);
         }
         let mut found = Vec::new();
-        for holding in candidates.mentioning(&ids).await? {
+        for holding in self.records_that_mention(person, &ids).await? {
             // A recall is a part of its record.
             let other = holding.id.parse::<RecordId>().ok();
             let other = other.filter(|it| !erased.contains(it) && it.kind() != RecordKind::Recall);
@@ -143,7 +140,7 @@ impl Recalls {
         if row.version != erasure.version {
             return Err(ActionObstacle::of_other_version(row.id));
         }
-        let obstacles = |whom| self.obstacles(&row, &erasure.overruled, whom);
+        let obstacles = |whom| self.obstacles_of_one(&row, erasure, whom);
         match context {
             PlanContext::Request(author) => Ok(ensure_none(&obstacles(UsesFor::Requester(author)).await?)?),
             PlanContext::Page { .. } if !context.is_open() => Ok(()),
@@ -189,16 +186,25 @@ impl Recalls {
         backups.into_iter().chain(rows).collect()
     }
 
+    async fn obstacles_of_one(
+        &self,
+        row: &StoredRecord,
+        erasure: &Erasure,
+        whom: UsesFor<'_>,
+    ) -> Result<Vec<ErasureObstacle>, AppError> {
+        self.obstacles(row, &erasure.overruled, &self.possible_uses(whom, &[row.id]).await?).await
+    }
+
     pub(super) async fn obstacles(
         &self,
         row: &StoredRecord,
         overruled: &BTreeSet<MemberId>,
-        whom: UsesFor<'_>,
+        possible: &PossibleUses<'_>,
     ) -> Result<Vec<ErasureObstacle>, AppError> {
-        let mut obstacles = self.uses(row, whom).await?;
+        let mut obstacles = self.uses(row, possible).await?;
         let receivers = self.store.outbox().ever_received(row.id).await.map_err(InternalError::Store)?;
-        let authorities = self.dossiers.addressees_of(whom.reader(), row.id).await?.named;
-        if row.recalled.is_none() && !(receivers.is_empty() && authorities.is_empty()) {
+        let is_in_dossier = possible.addressees.get(&row.id).is_some_and(|it| !it.named.is_empty());
+        if row.recalled.is_none() && (!receivers.is_empty() || is_in_dossier) {
             obstacles.push(ErasureObstacle::NotRecalled);
         }
         let silent = self.parties_of(row.id).await?.into_iter().filter(|it| it.answer.is_none()).map(|it| it.party);

@@ -68,10 +68,12 @@ impl Recalls {
     pub(super) async fn plan_erasures(&self, context: PlanContext<'_>, erasures: &BulkErasure) -> Result<(), AppError> {
         let PlanContext::Request(author) = context else { return Ok(()) };
         let chosen = BTreeSet::from_iter(erasures.records.keys().copied());
+        let ids: Vec<RecordId> = chosen.iter().copied().collect();
+        let possible = self.possible_uses(UsesFor::Requester(author), &ids).await?;
         let mut problems = Vec::new();
         for record in &chosen {
             let row = self.record_visibility.own_row(author, *record).await?;
-            let mut obstacles = self.obstacles(&row, &BTreeSet::new(), UsesFor::Requester(author)).await?;
+            let mut obstacles = self.obstacles(&row, &BTreeSet::new(), &possible).await?;
             obstacles.retain(|obstacle| !passes(obstacle, &row, &chosen));
             problems.extend(obstacles.iter().map(|obstacle| format!("{record}: {obstacle}")));
         }
@@ -95,17 +97,20 @@ impl Recalls {
         let mut records = Vec::new();
         let mut remains = Vec::new();
         let mut markings = Vec::new();
+        let possible = self.possible_uses(whom, &ids).await?;
+        let mut addressees = self.dossiers.addressees(Some(person), &ids).await?;
+        let mut addressees_for_author = self.dossiers.addressees(Some(author), &ids).await?;
         for row in self.store.records().get_many(&ids).await.map_err(InternalError::Store)? {
-            let mut obstacles = self.obstacles(&row, &BTreeSet::new(), whom).await?;
+            let mut obstacles = self.obstacles(&row, &BTreeSet::new(), &possible).await?;
             obstacles.retain(|obstacle| !passes(obstacle, &row, &chosen));
             let answers = self.parties_of(row.id).await?;
             let mut parties = self.store.outbox().ever_received(row.id).await.map_err(InternalError::Store)?;
             parties
                 .retain(|party| !answers.iter().any(|it| it.party == *party && it.answer == Some(Answer::Destroyed)));
             let is_kept = answers.iter().any(|it| it.answer.is_some_and(|answer| answer != Answer::Destroyed));
-            let dossiers = self.dossiers.addressees_of(Some(person), row.id).await?;
+            let dossiers = addressees.remove(&row.id).unwrap_or_default();
             // The node stops at a dossier that is hidden from the author, which this reader may know of.
-            let of_author = self.dossiers.addressees_of(Some(author), row.id).await?;
+            let of_author = addressees_for_author.remove(&row.id).unwrap_or_default();
             let is_hidden_from_author = dossiers.markings.len() > of_author.markings.len();
             let has_changed = versions.get(&row.id) != Some(&row.version);
             let stops = [

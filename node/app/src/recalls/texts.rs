@@ -1,6 +1,6 @@
 //! The texts of records, with those that recalls keep about them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::personal_data::holdings::{Place, Searched};
 use comity_core::records::document::LinkTarget;
@@ -42,8 +42,33 @@ impl Recalls {
         Ok(Searched::OwnRecords { count })
     }
 
-    /// A closed copy is named by its id alone, as in the list of retained copies.
     pub(crate) async fn send_copies(&self, person: &SpiffeId, to: &Candidates) -> Result<Searched, AppError> {
+        let mut closed = self.texts_of_closed_copies(person).await?;
+        let open = self.record_reader.send_texts(person, Position::RECEIVED, &mut closed, to).await?;
+        let count = open + closed.len() as u64;
+        for candidate in closed.into_values() {
+            to.send(candidate).await?;
+        }
+        Ok(Searched::PartnerCopies { count })
+    }
+
+    /// The own records and copies that a person may see, and that mention one of these ids. It may leave out recalls.
+    pub(super) async fn records_that_mention(
+        &self,
+        person: &SpiffeId,
+        ids: &BTreeSet<String>,
+    ) -> Result<Vec<PersonalDataHit>, AppError> {
+        let candidates = Candidates::new(None);
+        let mut closed = self.texts_of_closed_copies(person).await?;
+        self.record_reader.send_texts_that_mention(person, ids, &mut closed, &candidates).await?;
+        for candidate in closed.into_values() {
+            candidates.send(candidate).await?;
+        }
+        Ok(candidates.mentioning(ids).await?)
+    }
+
+    /// A closed copy is named by its id alone, as in the list of retained copies.
+    async fn texts_of_closed_copies(&self, person: &SpiffeId) -> Result<BTreeMap<String, Candidate>, AppError> {
         let mut closed = BTreeMap::new();
         for retained in self.retained_copies(person).await? {
             let documents = self.searchable_closed_documents(retained.record).await?;
@@ -64,11 +89,6 @@ impl Recalls {
             }
             closed.insert(id, candidate);
         }
-        let open = self.record_reader.send_texts(person, Position::RECEIVED, &mut closed, to).await?;
-        let count = open + closed.len() as u64;
-        for candidate in closed.into_values() {
-            to.send(candidate).await?;
-        }
-        Ok(Searched::PartnerCopies { count })
+        Ok(closed)
     }
 }

@@ -1,21 +1,22 @@
 //! What still needs an own record, so that it cannot be erased.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::approvals::action::{Action, RecallAction, RecordAction};
 use comity_core::list::{Ballot, BallotState, Case, CaseId, EntryId, ListState, is_proposal_of_annulled};
 use comity_core::personal_data::erased_record::ErasedRecord;
 use comity_core::personal_data::erasure::ErasureObstacle;
 use comity_core::records::document::{Document, LinkTarget};
-use comity_core::sharing::dossier::{DossierChange, has_expired};
+use comity_core::sharing::dossier::{DossierChange, Selection, has_expired};
 use comity_core::{RecordId, RecordKind, SpiffeId};
-use comity_store::approvals::{Approval, ApprovalState};
+use comity_store::approvals::Approval;
 use comity_store::records::StoredRecord;
 
 use crate::ballots::erased::is_erased_by_motion;
+use crate::dossiers::given::Addressees;
 use crate::error::{AppError, InternalError};
 use crate::recalls::Recalls;
-use crate::records::{ROWS_PER_PAGE, ensure_not_taken_back};
+use crate::records::ensure_not_taken_back;
 
 /// For whom the uses of a record are looked for.
 #[derive(Clone, Copy)]
@@ -37,9 +38,46 @@ impl<'a> UsesFor<'a> {
     }
 }
 
+/// The approvals and dossiers that may need records. They are read once for all records of an erasure.
+pub(crate) struct PossibleUses<'a> {
+    whom: UsesFor<'a>,
+    undecided: Vec<Approval>,
+    /// The approved dossiers that their requesters can still write.
+    writable: Vec<(Approval, Selection)>,
+    /// What the authorities of the reader's dossiers were not told yet, each with the approval of its dossier.
+    untold: Vec<(String, DossierChange)>,
+    pub(super) addressees: BTreeMap<RecordId, Addressees>,
+}
+
+impl PossibleUses<'_> {
+    /// Whether an authority has the record as an exhibit, and was not told that it is taken back.
+    pub(super) fn has_untold_withdrawal(&self, record: RecordId) -> bool {
+        let mut changes = self.untold.iter().map(|(_, change)| change);
+        changes.any(|change| matches!(change, DossierChange::ExhibitWithdrawn { record: of, .. } if *of == record))
+    }
+
+    /// The task to tell an authority of new evidence or of a later recall follows from the record, and would go with it.
+    fn untold_authorities(&self, record: RecordId) -> Vec<ErasureObstacle> {
+        let is_news = |change: &DossierChange| match change {
+            DossierChange::NewEvidence { record: about }
+            | DossierChange::EvidenceRecalled { record: about }
+            | DossierChange::ExhibitRecalled { record: about, .. } => *about == record,
+            _ => false,
+        };
+        let news = self.untold.iter().filter(|(_, change)| is_news(change));
+        let mut found: Vec<ErasureObstacle> =
+            news.map(|(approval, _)| ErasureObstacle::UntoldAuthority { approval: approval.clone() }).collect();
+        found.dedup();
+        found
+    }
+}
+
 impl Recalls {
     /// A record with its ballots. For the proposal of an annulled entry, those are all ballots on the entry.
     pub(crate) fn with_ballots(&self, record: RecordId) -> ErasedRecord {
+        if record.kind() != RecordKind::Proposal {
+            return ErasedRecord { record, ballots: BTreeSet::new(), entries: BTreeSet::new() };
+        }
         self.consensus.read(|list| {
             let mut ballots = Case::of(list, &CaseId::Proposal(record)).ballots_of_entry();
             ballots.retain(|ballot| ballot.proposal() == Some(record) || is_proposal_of_annulled(list, record));
@@ -60,8 +98,32 @@ impl Recalls {
         })
     }
 
+    pub(crate) async fn possible_uses<'a>(
+        &self,
+        whom: UsesFor<'a>,
+        records: &[RecordId],
+    ) -> Result<PossibleUses<'a>, AppError> {
+        let now = comity_system::now();
+        let mut writable = self.dossiers.approved_dossiers().await?;
+        writable.retain(|(approval, _)| approval.decided.is_some_and(|at| !has_expired(at, now)));
+        let mut untold = Vec::new();
+        if let Some(reader) = whom.reader() {
+            for dossier in self.dossiers.dossiers(reader, &|_, _| true).await? {
+                let changes = dossier.changes.into_iter().filter(|view| view.told.is_none());
+                untold.extend(changes.map(|view| (dossier.approval.clone(), view.change)));
+            }
+        }
+        let undecided = self.store.approvals().all_undecided(now).await.map_err(InternalError::Store)?;
+        let addressees = self.dossiers.addressees(whom.reader(), records).await?;
+        Ok(PossibleUses { whom, undecided, writable, untold, addressees })
+    }
+
     /// The ballots, entries, approvals and dossiers that need a record.
-    pub(crate) async fn uses(&self, row: &StoredRecord, whom: UsesFor<'_>) -> Result<Vec<ErasureObstacle>, AppError> {
+    pub(crate) async fn uses(
+        &self,
+        row: &StoredRecord,
+        possible: &PossibleUses<'_>,
+    ) -> Result<Vec<ErasureObstacle>, AppError> {
         let mut uses = self.consensus.read(|list| {
             // A node that is behind does not know its own ballot yet.
             let unknown = row.ballot.filter(|ballot| list.ballot(ballot).is_none());
@@ -72,71 +134,47 @@ impl Recalls {
         });
         uses.extend(self.whole_of(row).await?.map(|record| ErasureObstacle::PartOf { record }));
         if ensure_not_taken_back(row).is_ok() {
-            uses.extend(self.use_as_evidence(row, whom.reader()).await?);
-            uses.extend(self.writable_dossiers(row, whom).await?);
+            uses.extend(self.use_as_evidence(row, possible.whom.reader()).await?);
+            uses.extend(self.writable_dossiers(row, possible).await?);
         }
-        if let Some(reader) = whom.reader() {
-            uses.extend(self.untold_authorities(row.id, reader).await?);
-        }
-        uses.extend(self.waiting_approvals(row.id, whom).await?);
+        uses.extend(possible.untold_authorities(row.id));
+        uses.extend(self.waiting_approvals(row.id, possible).await?);
         Ok(uses)
     }
 
     /// The approved dossiers with this version that their requester can still write.
-    async fn writable_dossiers(&self, row: &StoredRecord, whom: UsesFor<'_>) -> Result<Vec<ErasureObstacle>, AppError> {
+    async fn writable_dossiers(
+        &self,
+        row: &StoredRecord,
+        possible: &PossibleUses<'_>,
+    ) -> Result<Vec<ErasureObstacle>, AppError> {
         let mut found = Vec::new();
-        for (approval, selection) in self.dossiers.approved_dossiers().await? {
-            let has_it = selection.exhibits.iter().any(|it| it.record == row.id && it.version == row.version);
-            let is_writable = approval.decided.is_some_and(|at| !has_expired(at, comity_system::now()));
-            let action = RecordAction::Dossier(Box::new(selection)).into();
-            if has_it && is_writable && self.counts_for(whom, &approval, &action).await? {
-                found.push(ErasureObstacle::WritableDossier { approval: approval.id });
-            }
-        }
-        Ok(found)
-    }
-
-    /// The task to tell an authority of new evidence or of a later recall follows from the record, and would go with it.
-    async fn untold_authorities(&self, record: RecordId, reader: &SpiffeId) -> Result<Vec<ErasureObstacle>, AppError> {
-        let is_news = |change: &DossierChange| match change {
-            DossierChange::NewEvidence { record: about }
-            | DossierChange::EvidenceRecalled { record: about }
-            | DossierChange::ExhibitRecalled { record: about, .. } => *about == record,
-            _ => false,
-        };
-        let mut found = Vec::new();
-        for dossier in self.dossiers.dossiers(reader, &|_, _| true).await? {
-            if dossier.changes.iter().any(|view| is_news(&view.change) && view.told.is_none()) {
-                found.push(ErasureObstacle::UntoldAuthority { approval: dossier.approval });
-            }
-        }
-        Ok(found)
-    }
-
-    async fn waiting_approvals(&self, record: RecordId, whom: UsesFor<'_>) -> Result<Vec<ErasureObstacle>, AppError> {
-        let erased = self.with_ballots(record);
-        let ids = erased.ids();
-        // Parsing is what takes long, and an action concerns only what it has the id of.
-        let has_id =
-            |it: &Approval| str::from_utf8(&it.payload).is_ok_and(|json| ids.iter().any(|id| json.contains(id)));
-        let now = comity_system::now();
-        let mut found = Vec::new();
-        let mut below = None;
-        loop {
-            let page = self.store.approvals().undecided(now, below, ROWS_PER_PAGE).await;
-            let page = page.map_err(InternalError::Store)?;
-            below = page.get(ROWS_PER_PAGE - 1).map(|last| last.position);
-            let is_undecided = |it: &Approval| it.state == ApprovalState::Running || !it.has_expired(now);
-            for approval in page.into_iter().filter(is_undecided).filter(has_id) {
-                let action = approval.action().map_err(InternalError::Store)?;
-                if erased.concerns(&action) && self.counts_for(whom, &approval, &action).await? {
-                    found.push(ErasureObstacle::WaitingApproval { approval: approval.id });
+        for (approval, selection) in &possible.writable {
+            if selection.exhibits.iter().any(|it| it.record == row.id && it.version == row.version) {
+                let action = RecordAction::Dossier(Box::new(selection.clone())).into();
+                if self.counts_for(possible.whom, approval, &action).await? {
+                    found.push(ErasureObstacle::WritableDossier { approval: approval.id.clone() });
                 }
             }
-            if below.is_none() {
-                return Ok(found);
+        }
+        Ok(found)
+    }
+
+    async fn waiting_approvals(
+        &self,
+        record: RecordId,
+        possible: &PossibleUses<'_>,
+    ) -> Result<Vec<ErasureObstacle>, AppError> {
+        let erased = self.with_ballots(record);
+        let ids = erased.ids();
+        let mut found = Vec::new();
+        for approval in possible.undecided.iter().filter(|approval| approval.has_any_id(&ids)) {
+            let action = approval.action().map_err(InternalError::Store)?;
+            if erased.concerns(&action) && self.counts_for(possible.whom, approval, &action).await? {
+                found.push(ErasureObstacle::WaitingApproval { approval: approval.id.clone() });
             }
         }
+        Ok(found)
     }
 
     /// Whether an approval is an obstacle that they are told of.

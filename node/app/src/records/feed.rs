@@ -6,6 +6,7 @@
 mod comparison;
 mod schedule;
 
+use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;
 
 use comity_core::list::{BallotId, ListState};
@@ -28,6 +29,8 @@ use crate::watchers::{Readers, WatchPermit};
 
 /// A batch ends when its records reach this size, so that clients can read it with gRPC's default limit.
 const BATCH_FULL_BYTES: usize = 1024 * 1024;
+/// So many records are read for a batch at a time. Large ones fill it before all are used.
+const READ_AT_ONCE: usize = 100;
 /// The part of each tick that a comparison of all records may use, so that it cannot delay the next tick.
 const SWEEP_PER_TICK: Duration = Duration::from_millis(150);
 /// Changes that come together, such as a retraction and its recall, get this long to arrive.
@@ -144,11 +147,20 @@ impl RecordFeed {
         let mut changes = Vec::new();
         let mut told = Changes::new();
         let mut bytes = 0;
+        let mut read = VecDeque::new();
         while changes.len() < ROWS_PER_PAGE && bytes < BATCH_FULL_BYTES {
-            let Some(id) = self.comparison.take_next() else { break };
+            if read.is_empty() {
+                read = self.read_again(self.comparison.first_found(READ_AT_ONCE)).await?;
+            }
+            let Some((id, record)) = read.pop_front() else { break };
+            self.comparison.remove_first();
             let had = self.mirror.shown().get(&id).copied();
-            // It is read again, so that a slow follower gets nothing that was taken back since the comparison.
-            let reason = match self.records.record(&self.person, id).await {
+            let record = match record {
+                Some(record) => Ok(record),
+                // Reading it alone tells a damaged record from one that is gone.
+                None => self.records.record(&self.person, id).await,
+            };
+            let reason = match record {
                 Ok(record) if record.standing == RecordStanding::Withdrawn => GoneReason::Withdrawn,
                 Ok(record) if record.standing == RecordStanding::Recalled => GoneReason::Recalled,
                 Ok(record) => {
@@ -185,6 +197,17 @@ impl RecordFeed {
         self.mirror.ensure_same_clearance()?;
         let cursor = self.mirror.advance(told).await?;
         Ok(FeedBatch { changes, cursor, is_current: !self.comparison.has_found_any() })
+    }
+
+    /// Reads records again, so that a slow follower gets nothing that was taken back since the comparison.
+    async fn read_again(&self, ids: Vec<RecordId>) -> Result<VecDeque<(RecordId, Option<ShownRecord>)>, AppError> {
+        if ids.is_empty() {
+            return Ok(VecDeque::new());
+        }
+        let records = self.records.load_without_parties(&self.person, &ids).await?;
+        let shown = self.records.show_with_parties(&self.person, records).await?;
+        let mut shown: BTreeMap<RecordId, ShownRecord> = shown.into_iter().map(|record| (record.id, record)).collect();
+        Ok(ids.into_iter().map(|id| (id, shown.remove(&id))).collect())
     }
 
     /// Waits for a batch with changes. `None` if the node stops.

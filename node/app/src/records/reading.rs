@@ -3,6 +3,8 @@
 pub(crate) mod consultations;
 mod draft_pages;
 pub(crate) mod holders;
+mod mention_index;
+mod mentions;
 mod own;
 pub(crate) mod pages;
 pub(crate) mod questions;
@@ -14,6 +16,7 @@ mod views;
 
 use comity_consensus::Consensus;
 use comity_store::NationalStore;
+use tokio::sync::Mutex;
 
 use crate::cursor::Tokens;
 use crate::members::Members;
@@ -36,4 +39,5 @@ pub struct Fields {
     pub(super) policies: Policies,
     pub(super) visibility: RecordVisibility,
     pub(super) notes: RecordNotes,
+    pub(super) mentions: Mutex<mention_index::MentionIndex>,
 }

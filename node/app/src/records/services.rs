@@ -48,6 +48,7 @@ impl RecordServices {
             policies: policies.clone(),
             visibility: visibility.clone(),
             notes: notes.clone(),
+            mentions: Default::default(),
         });
         let editor = RecordEditor::from(drafting::Fields {
             members: members.clone(),

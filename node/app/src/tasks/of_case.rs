@@ -2,11 +2,14 @@
 
 use std::collections::BTreeSet;
 
+use comity_core::approvals::action::{Action, RecordAction};
 use comity_core::list::CaseId;
 use comity_core::messages::task::TaskKind;
-use comity_core::{RecordId, Role, SpiffeId};
+use comity_core::records::document::LinkTarget;
+use comity_core::{RecordId, RecordKind, Role, SpiffeId};
 use comity_store::records::RecordState;
 
+use crate::approvals::view::UndecidedApproval;
 use crate::error::{AppError, InternalError};
 use crate::tasks::approvals::Whose;
 use crate::tasks::item::{Item, Name};
@@ -29,6 +32,29 @@ impl TaskServices {
             ids.extend(self.records.editor.amended(*proposal).await?.map(CaseId::Entry));
         }
         self.records.reader.known_ids_of_cases(person, &ids).await
+    }
+
+    /// The undecided approvals, without the shares that can give or settle no task that is asked for. Checking a share
+    /// takes time for each of its records.
+    pub(super) async fn undecided_for(&self, of: &TaskQuery<'_>) -> Result<Vec<UndecidedApproval>, AppError> {
+        if of.about.is_empty() {
+            return self.approvals.undecided(of.person, of.now, &|_| true).await;
+        }
+        let case: Vec<LinkTarget> = of.case.into_iter().flatten().filter_map(|id| id.parse().ok()).collect();
+        let mut concerned = self.store.records().linking_to(&case).await.map_err(InternalError::Store)?;
+        concerned.extend(of.about.iter().filter_map(|id| id.parse::<RecordId>().ok()));
+        // Other kinds refer to a case by their texts, of which no index knows.
+        let may_concern = |id: RecordId| {
+            concerned.contains(&id)
+                || !matches!(id.kind(), RecordKind::Proposal | RecordKind::Incident | RecordKind::Evidence)
+        };
+        let is_wanted = |action: &Action| match action {
+            Action::Record(RecordAction::Share { records, .. }) => records.iter().any(|it| may_concern(it.record)),
+            _ => true,
+        };
+        let asks_for_approval =
+            of.about.iter().any(|id| id.parse::<CaseId>().is_err() && id.parse::<RecordId>().is_err());
+        self.approvals.undecided(of.person, of.now, &|action| asks_for_approval || is_wanted(action)).await
     }
 
     /// Finds the items that are about one of the ids that were asked for, or about a record that refers to the case.

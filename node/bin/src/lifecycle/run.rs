@@ -316,6 +316,7 @@ fn background(config: &Config, node: &Arc<Node>, shutdown: &CancellationToken, t
     tasks.spawn(receive_from_partners(Arc::clone(node), backoff_max, recalls, shutdown.clone()));
     tasks.spawn(requeue_expired(Arc::clone(node), shutdown.clone()));
     tasks.spawn(node.recalls.clone().follow_due_erasures(shutdown.clone()));
+    tasks.spawn(node.records.reader.clone().follow_erasures(shutdown.clone()));
     tasks.spawn(retention::follow(Arc::clone(node), config.access_log.auto_archive_age(), shutdown.clone()));
     if let Some(settings) = &config.notify {
         let console = config.console.as_ref().map(|console| console.address());

@@ -1,4 +1,4 @@
-//! Removes the texts about an erased record from approvals and their items.
+//! Removes the texts about erased records from approvals and their items.
 
 use comity_core::approvals::action::{Action, RecallAction};
 use comity_core::approvals::approval::ApprovalKind;
@@ -21,42 +21,50 @@ use crate::error::StoreError;
 pub(crate) async fn erase_texts(
     connection: &mut Connection,
     sealer: &Sealer,
-    erased: &ErasedRecord,
+    erased: &[ErasedRecord],
 ) -> Result<(), StoreError> {
-    let ids = Vec::from_iter(erased.ballots.iter().map(|ballot| format!("{:.10}", ballot.to_string())));
-    let (ids, mut after) = ([ids, erased.ids()].concat(), 0_i64);
-    let has_id = |text: &str| ids.iter().any(|id| text.contains(id));
+    let with_ids: Vec<(&ErasedRecord, Vec<String>)> = erased.iter().map(|it| (it, ids_in_approvals(it))).collect();
+    let mut after = 0_i64;
     loop {
         let select = query("SELECT * FROM approval WHERE position > $1 ORDER BY position LIMIT 200");
         let rows = select.bind(after).fetch_all(connection).await?;
         let Some(last) = rows.last() else { return Ok(()) };
         after = last.get("position")?;
         for row in &rows {
+            let Some(approval) = sealer.unless_damaged(columns::text(row, "id")?, read(row, sealer))? else { continue };
             // Nobody can write meanwhile, so only the actions with one of the ids are parsed.
-            if let Some(approval) = sealer.unless_damaged(columns::text(row, "id")?, read(row, sealer))?
-                && (has_id(&approval.summary) || has_id(&String::from_utf8_lossy(&approval.payload)))
-            {
-                rewrite(connection, sealer, erased, approval).await?;
+            let named = with_ids.iter().filter(|(_, ids)| approval.has_any_id(ids));
+            let named: Vec<&ErasedRecord> = named.map(|(erased, _)| *erased).collect();
+            if !named.is_empty() {
+                rewrite(connection, sealer, &named, approval).await?;
             }
         }
     }
 }
 
+/// A summary has only the beginning of a ballot's id.
+fn ids_in_approvals(erased: &ErasedRecord) -> Vec<String> {
+    erased.ballots.iter().map(|ballot| format!("{:.10}", ballot.to_string())).chain(erased.ids()).collect()
+}
+
 async fn rewrite(
     connection: &mut Connection,
     sealer: &Sealer,
-    erased: &ErasedRecord,
+    named: &[&ErasedRecord],
     approval: Approval,
 ) -> Result<(), StoreError> {
-    let (mut action, Approval { id, kind, state, summary, mut outcome, .. }) = (approval.action()?, approval);
-    let summary = erased.summary_without_name(&action, &summary).unwrap_or(summary);
+    let mut action = approval.action()?;
+    let Approval { id, kind, state, mut summary, mut outcome, .. } = approval;
     // The erasure that is carried out keeps its reason. After a crash, it is pending with an outcome.
     let is_underway = state == ApprovalState::Running || (state == ApprovalState::Pending && outcome.is_some());
     // An erasure of several records continues after its approval is done.
     let goes_on = state == ApprovalState::Done && matches!(action, Action::Recall(RecallAction::EraseMany(_)));
-    if erased.concerns(&action) && !(kind == ApprovalKind::Erase && (is_underway || goes_on)) {
-        erased.erase_texts(&mut action);
-        outcome = outcome.map(|outcome| without_text(outcome, state));
+    for erased in named {
+        summary = erased.summary_without_name(&action, &summary).unwrap_or(summary);
+        if erased.concerns(&action) && !(kind == ApprovalKind::Erase && (is_underway || goes_on)) {
+            erased.erase_texts(&mut action);
+            outcome = outcome.map(|outcome| without_text(outcome, state));
+        }
     }
     let (old_key, (key, wrapped)) = (key_of(connection, sealer, &id).await?, sealer.new_key(&id)?);
     query("UPDATE approval SET seal_key = $2, payload = $3, summary = $4, outcome = $5 WHERE id = $1")
@@ -72,7 +80,7 @@ async fn rewrite(
     for row in select.bind(id.as_str()).fetch_all(connection).await? {
         let opened = old_key.open(ITEM_OUTCOME, &columns::bytes(&row, OUTCOME)?).ok();
         let Some(mut outcome) = opened.and_then(StoredOutcome::from_bytes) else { continue };
-        if set.item(number(&row)?).is_some_and(|item| erased.concerns_command(item)) {
+        if set.item(number(&row)?).is_some_and(|item| named.iter().any(|erased| erased.concerns_command(item))) {
             outcome = without_text(outcome, state);
         }
         query("UPDATE approval_item SET outcome = $3 WHERE approval = $1 AND number = $2")

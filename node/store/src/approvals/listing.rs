@@ -6,6 +6,7 @@ use comity_core::approvals::approval::ApprovalKind;
 use super::{Approval, ApprovalState, Approvals, read};
 use crate::boxed::boxed;
 use crate::database::columns;
+use crate::database::columns::PAGE_MAX_ROWS;
 use crate::database::page::Page;
 use crate::error::StoreError;
 
@@ -36,6 +37,21 @@ impl Approvals {
                       AND (state = 'running' OR expires_at > CAST($3 AS BIGINT) OR outcome IS NOT NULL)
                       ORDER BY position DESC LIMIT $2";
         self.fill(Page::new(before, limit), select, &at.as_micros().to_string()).await
+    }
+
+    /// All that run or have not expired, the newest first.
+    #[boxed]
+    pub async fn all_undecided(&self, at: Timestamp) -> Result<Vec<Approval>, StoreError> {
+        let mut all: Vec<Approval> = Vec::new();
+        loop {
+            let page = self.undecided(at, all.last().map(|last| last.position), PAGE_MAX_ROWS).await?;
+            let is_last = page.len() < PAGE_MAX_ROWS;
+            all.extend(page);
+            if is_last {
+                all.retain(|approval| approval.state == ApprovalState::Running || !approval.has_expired(at));
+                return Ok(all);
+            }
+        }
     }
 
     /// The newest approvals about a resource that run or are pending. Expired ones are among them.

@@ -121,6 +121,12 @@ impl Approval {
         canonical::from_slice(&self.payload).map_err(|_| StoreError::Corrupt { column: "payload" })
     }
 
+    /// Whether its action or its summary has one of these ids as comity writes them. It is much quicker than parsing.
+    pub fn has_any_id(&self, ids: &[String]) -> bool {
+        let payload = String::from_utf8_lossy(&self.payload);
+        ids.iter().any(|id| self.summary.contains(id) || payload.contains(id))
+    }
+
     /// When it was decided or expired. `None` while it can be approved.
     pub fn closed(&self, now: Timestamp) -> Option<Timestamp> {
         self.decided.or_else(|| self.has_expired(now).then_some(self.expires))

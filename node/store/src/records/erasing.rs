@@ -44,25 +44,46 @@ impl Eraser {
     /// recalled, or the database failed.
     #[boxed]
     pub async fn erase(&self, erased: ErasedRecord, expected: VersionId, at: Timestamp) -> Result<(), RecordError> {
-        let (Self { sealer, erasures, .. }, id) = (self.clone(), erased.record);
+        self.erase_all(vec![(erased, expected)], at).await?.into_values().next().map_or(Ok(()), Err)
+    }
+
+    /// Erases these records, each in its version, in one transaction. Returns those that were edited, fetched or tabled
+    /// since the caller looked, and so are not erased.
+    ///
+    /// # Errors
+    /// A record does not exist, or the database failed. Then none is erased.
+    #[boxed]
+    pub async fn erase_all(
+        &self,
+        records: Vec<(ErasedRecord, VersionId)>,
+        at: Timestamp,
+    ) -> Result<BTreeMap<RecordId, RecordError>, RecordError> {
+        let Self { sealer, erasures, .. } = self.clone();
         let written = self.database.write(move |connection| {
             Box::pin(async move {
-                if rows::is_erased(connection, &id.to_string()).await? {
-                    return Ok(());
+                let mut erasable = Vec::new();
+                let mut refused = BTreeMap::new();
+                for (erased, expected) in records {
+                    if rows::is_erased(connection, &erased.record.to_string()).await? {
+                        continue;
+                    }
+                    match ensure_erasable(connection, &sealer, erased.record, expected).await {
+                        Ok(()) => erasable.push(erased),
+                        Err(refusal @ (RecordError::Conflict { .. } | RecordError::BeingTabled { .. })) => {
+                            refused.insert(erased.record, refusal);
+                        }
+                        Err(error) => return Err(error),
+                    }
                 }
-                let row = rows::require(connection, &sealer, id).await?;
-                row.expect_no_tabling(None)?;
-                // A partner may have fetched it since the caller looked.
-                let has_left = row.recalled.is_none() && !queue::ever_received(connection, id).await?.is_empty();
-                if row.version != expected || has_left {
-                    return Err(RecordError::Conflict { id, current: row.version });
+                if !erasable.is_empty() {
+                    erase(connection, &sealer, &erasable, at).await?;
+                    // INVARIANT: the lines come before the commit. After a crash in between, the next start erases them.
+                    erasures.add_erased(&erasable).await?;
                 }
-                erase(connection, &sealer, &erased, at).await?;
-                // INVARIANT: the line comes before the commit. After a crash in between, the next start erases it.
-                Ok(erasures.add_erased(&erased).await?)
+                Ok(refused)
             })
         });
-        written.await.inspect(|()| self.database.notify_queued())
+        written.await.inspect(|_| self.database.notify_queued())
     }
 
     /// Notes beside the database that the erasure of these records is approved, so that a restore does not forget it.
@@ -106,16 +127,15 @@ impl Eraser {
         Ok(self.erase_records_again(self.erasures.erased()?, at).await?)
     }
 
-    async fn erase_records_again(&self, all: Vec<ErasedRecord>, at: Timestamp) -> Result<(), StoreError> {
+    async fn erase_records_again(&self, mut all: Vec<ErasedRecord>, at: Timestamp) -> Result<(), StoreError> {
         let keys = Vec::from_iter(all.iter().map(|it| it.record.to_string()));
         let mut back = not_erased(&mut self.database.writer().await?, &keys).await?;
-        for erased in all {
-            if back.remove(&erased.record) {
-                let sealer = self.sealer.clone();
-                self.database.write(move |c| Box::pin(async move { erase(c, &sealer, &erased, at).await })).await?;
-            }
+        all.retain(|erased| back.remove(&erased.record));
+        if all.is_empty() {
+            return Ok(());
         }
-        Ok(())
+        let sealer = self.sealer.clone();
+        self.database.write(move |c| Box::pin(async move { erase(c, &sealer, &all, at).await })).await
     }
 
     #[boxed]
@@ -180,18 +200,46 @@ async fn delete_notes(connection: &mut Connection, cause: ErasedBy, matters: &[S
     Ok(has_deleted)
 }
 
+async fn ensure_erasable(
+    connection: &mut Connection,
+    sealer: &Sealer,
+    id: RecordId,
+    expected: VersionId,
+) -> Result<(), RecordError> {
+    let row = rows::require(connection, sealer, id).await?;
+    row.expect_no_tabling(None)?;
+    // A partner may have fetched it since the caller looked.
+    let has_left = row.recalled.is_none() && !queue::ever_received(connection, id).await?.is_empty();
+    if row.version != expected || has_left {
+        return Err(RecordError::Conflict { id, current: row.version });
+    }
+    Ok(())
+}
+
 async fn erase(
     connection: &mut Connection,
     sealer: &Sealer,
-    erased: &ErasedRecord,
+    erased: &[ErasedRecord],
     at: Timestamp,
 ) -> Result<(), StoreError> {
-    let id = erased.record;
+    // These two read whole tables, so they do it once for all records.
+    approvals::erasing::erase_texts(connection, sealer, erased).await?;
+    erase_answers(connection, sealer, erased).await?;
+    for ErasedRecord { record, .. } in erased {
+        erase_record(connection, sealer, *record, at).await?;
+    }
+    Ok(())
+}
+
+async fn erase_record(
+    connection: &mut Connection,
+    sealer: &Sealer,
+    id: RecordId,
+    at: Timestamp,
+) -> Result<(), StoreError> {
     dismiss_gaps(connection, sealer, id, at).await?;
     let reason = erase_reason_of_recall(connection, sealer, id).await;
     sealer.unless_damaged(id, reason)?;
-    approvals::erasing::erase_texts(connection, sealer, erased).await?;
-    erase_answers(connection, sealer, erased).await?;
     // A restored store has lost the recall, and its partners get a retraction.
     shares::apply_to_record(connection, sealer, id, |_| ShareEvent::Erased).await?;
     shares::end_erased_grants(connection, sealer, &[id], at).await?;
@@ -282,8 +330,12 @@ async fn erase_reason_of_recall(connection: &mut Connection, sealer: &Sealer, id
 
 /// Empties the stored answers that have one of [`ErasedRecord::ids`], and forgets the digests of their requests.
 /// Their rows stay, so that a repeated request is refused and not executed again. So does the id of a created record.
-async fn erase_answers(connection: &mut Connection, sealer: &Sealer, erased: &ErasedRecord) -> Result<(), StoreError> {
-    let ids = erased.ids();
+async fn erase_answers(
+    connection: &mut Connection,
+    sealer: &Sealer,
+    erased: &[ErasedRecord],
+) -> Result<(), StoreError> {
+    let ids: Vec<String> = erased.iter().flat_map(ErasedRecord::ids).collect();
     let mut after = String::new();
     loop {
         let select = query("SELECT id, seal_key, answer, at FROM answered_call WHERE id > $1 ORDER BY id LIMIT 500");

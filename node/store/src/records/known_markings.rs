@@ -15,12 +15,12 @@ const MARKINGS_MAX: usize = 10_000;
 
 /// Markings by their number in the database. A number always stands for the same marking.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Markings {
+pub(crate) struct KnownMarkings {
     known: Arc<Mutex<BTreeMap<i64, Arc<Marking>>>>,
 }
 
-impl Markings {
-    pub(super) async fn get(&self, connection: &mut Connection, id: i64) -> Result<Arc<Marking>, StoreError> {
+impl KnownMarkings {
+    pub(crate) async fn get(&self, connection: &mut Connection, id: i64) -> Result<Arc<Marking>, StoreError> {
         let known = self.known.lock().unwrap_or_else(PoisonError::into_inner).get(&id).cloned();
         if let Some(marking) = known {
             return Ok(marking);

@@ -1,14 +1,18 @@
 //! Finds the decisions on shares that people have made since an approval was requested.
 
+use std::collections::BTreeSet;
+
 use comity_core::sharing::share_row;
 use comity_core::{MemberId, RecordId};
 
 use super::types::{NewShare, RecordError};
 use crate::database::Connection;
+use crate::database::columns::sql_int;
+use crate::database::sql::select_in;
 use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
 use crate::sharing::shares::Pair;
-use crate::sharing::shares::table::Rows;
+use crate::sharing::shares::table::{Rows, pair_of};
 
 /// A decision that an earlier request must not undo.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -40,7 +44,13 @@ pub(super) async fn find(
     share: &NewShare,
     approval: u64,
 ) -> Result<Vec<LaterDecision>, StoreError> {
-    let pairs = share.pairs();
+    // Nearly always nobody has decided anything since, and then no row is read.
+    let keys: Vec<String> = share.records.iter().map(|(record, _)| record.to_string()).collect();
+    let select = "SELECT record, party FROM share WHERE record IN ";
+    let since = Some(sql_int(approval).into());
+    let decided = select_in(connection, select, since, &keys, " AND newest_approval >= $1").await?;
+    let decided: BTreeSet<Pair> = decided.iter().map(pair_of).collect::<Result<_, _>>()?;
+    let pairs: Vec<Pair> = share.pairs().into_iter().filter(|pair| decided.contains(pair)).collect();
     let rows = Rows::read(connection, sealer, pairs.iter().copied()).await?;
     let later = |pair| Some(LaterDecision::of(pair, rows.get(pair).later_decision(&share.terms, approval)?));
     Ok(pairs.into_iter().filter_map(later).collect())

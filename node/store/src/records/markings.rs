@@ -11,11 +11,13 @@ use crate::database::columns;
 use crate::database::sql::{Row, Value, insert_rows, query, select_in};
 use crate::database::{Connection, Database};
 use crate::error::StoreError;
+use crate::records::known_markings::KnownMarkings;
 
 /// The markings that this store knows.
 #[derive(Debug, Clone)]
 pub struct Markings {
     database: Database,
+    known: KnownMarkings,
 }
 
 /// One version of an own record or of a copy, with its marking.
@@ -42,18 +44,16 @@ impl HiddenMarkings {
 }
 
 const CURRENT: [&str; 2] = [
-    "SELECT r.id AS record, r.version, r.written_at AS since, m.text
-     FROM record r JOIN marking m ON m.id = r.marking WHERE r.id IN ",
-    "SELECT c.record, c.version, COALESCE(c.arrived_at, p.received_at) AS since, m.text
-     FROM copy c JOIN marking m ON m.id = c.marking
-     JOIN copy_page p ON p.origin = c.origin AND p.first_number = c.page WHERE c.record IN ",
+    "SELECT id AS record, version, written_at AS since, marking FROM record WHERE id IN ",
+    "SELECT c.record, c.version, COALESCE(c.arrived_at, p.received_at) AS since, c.marking
+     FROM copy c JOIN copy_page p ON p.origin = c.origin AND p.first_number = c.page
+     WHERE c.marking IS NOT NULL AND c.record IN ",
 ];
-const FORMER: &str = "SELECT f.record, f.version, f.since, m.text
-                      FROM former_marking f JOIN marking m ON m.id = f.marking WHERE f.record IN ";
+const FORMER: &str = "SELECT record, version, since, marking FROM former_marking WHERE record IN ";
 
 impl Markings {
     pub(crate) fn new(database: Database) -> Self {
-        Self { database }
+        Self { database, known: KnownMarkings::default() }
     }
 
     /// The versions of evidence that were replaced or deleted.
@@ -82,8 +82,14 @@ impl Markings {
                 current.extend(select_in(&mut connection, select, None, &keys, "").await?);
             }
         }
-        for row in select_in(&mut connection, FORMER, None, &keys, " ORDER BY f.since").await?.iter().chain(&current) {
-            histories.entry(columns::parse_column(row, "record")?).or_default().push(marked_version(row)?);
+        for row in select_in(&mut connection, FORMER, None, &keys, " ORDER BY since").await?.iter().chain(&current) {
+            let marking = self.known.get(&mut connection, row.get("marking")?).await?;
+            let version = MarkedVersion {
+                version: columns::parse_column(row, "version")?,
+                marking: Marking::clone(&marking),
+                since: columns::instant(row, "since")?,
+            };
+            histories.entry(columns::parse_column(row, "record")?).or_default().push(version);
         }
         Ok(histories)
     }

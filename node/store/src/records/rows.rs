@@ -8,7 +8,9 @@ use comity_core::sharing::view::Views;
 use comity_core::values::canonical::Hex32;
 use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 
-use super::types::{LostVersion, NewRecord, RecordError, RecordState, Revision, StoredRecord, VersionInfo};
+use super::types::{
+    EarlierVersions, LostVersion, NewRecord, RecordError, RecordState, Revision, StoredRecord, VersionInfo,
+};
 use crate::approvals::request_id::{OF_KEY, RequestKind, keep_created};
 use crate::database::Connection;
 use crate::database::columns::{self, sql_int, sql_limit};
@@ -334,6 +336,29 @@ pub(crate) async fn document(
         .fetch_optional(connection)
         .await?;
     row.map(|row| document_of(&row, id, &key)).transpose()
+}
+
+/// The versions of each record that come before the ordinal in `present`.
+pub(super) async fn earlier_versions(
+    connection: &mut Connection,
+    sealer: &Sealer,
+    present: &BTreeMap<RecordId, u64>,
+) -> Result<EarlierVersions, StoreError> {
+    let keys: Vec<String> = present.keys().map(ToString::to_string).collect();
+    let select = "SELECT r.id, r.seal_key, v.ordinal, v.at, v.document, v.document_kind
+                  FROM record r JOIN record_version v ON v.record = r.id AND v.version <> r.version WHERE r.id IN ";
+    let mut found = EarlierVersions::new();
+    for row in select_in(connection, select, None, &keys, " ORDER BY v.ordinal").await? {
+        let id: RecordId = columns::parse_column(&row, "id")?;
+        if present.get(&id) <= Some(&columns::count(&row, "ordinal")?) {
+            continue;
+        }
+        let key = sealer.key(&id.to_string(), &columns::bytes(&row, "seal_key")?);
+        if let Some(document) = sealer.unless_damaged(id, key.and_then(|key| document_of(&row, id, &key)))? {
+            found.entry(id).or_default().push((columns::instant(&row, "at")?, document));
+        }
+    }
+    Ok(found)
 }
 
 pub(super) async fn versions(connection: &mut Connection, id: RecordId) -> Result<Vec<VersionInfo>, StoreError> {

@@ -226,6 +226,9 @@ pub struct VersionInfo {
     pub at: Timestamp,
 }
 
+/// The documents of each record's earlier versions, each with the time at which it was written.
+pub type EarlierVersions = BTreeMap<RecordId, Vec<(Timestamp, Document)>>;
+
 /// Why a record was not changed.
 #[derive(Debug, thiserror::Error)]
 pub enum RecordError {

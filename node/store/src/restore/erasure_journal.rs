@@ -96,9 +96,10 @@ impl ErasureJournal {
         self.last_lines.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Appends an own record that is being erased, and syncs the file.
-    pub(crate) async fn add_erased(&self, erased: &ErasedRecord) -> Result<(), StoreError> {
-        self.append(erased.ids().join(" ") + ERASED).await.map(drop)
+    /// Appends own records that are being erased, and syncs the file.
+    pub(crate) async fn add_erased(&self, erased: &[ErasedRecord]) -> Result<(), StoreError> {
+        let lines: Vec<String> = erased.iter().map(|record| record.ids().join(" ") + ERASED).collect();
+        self.append(lines.join("\n")).await.map(drop)
     }
 
     /// Appends own records whose erasure two people have approved, and syncs the file.

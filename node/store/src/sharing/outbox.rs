@@ -12,7 +12,6 @@ mod holders;
 mod inactive;
 mod last_items;
 pub(crate) mod lost_copies;
-mod markings;
 mod partner_versions;
 pub(crate) mod queue;
 pub(crate) mod refused;

@@ -36,13 +36,14 @@ async fn request_share(node: &TestNode, chain: &str) -> ApprovalView {
 pub(super) async fn assert_lapsed(node: &TestNode, id: &str, reason: Reason) {
     let page = node.approvals.approval(&approver(), id).await.unwrap();
     assert_eq!((page.approval.state, page.lapse), (ApprovalState::Pending, Some(reason)));
-    let undecided = node.approvals.undecided(&approver(), comity_system::now()).await.unwrap();
+    let undecided = node.approvals.undecided(&approver(), comity_system::now(), &|_| true).await.unwrap();
     assert_eq!(undecided.iter().find(|listed| listed.approval.id == id).unwrap().lapse, Some(reason));
     assert_eq!(node.approve_with(id, BatchDecision::default()).await.unwrap_err().reason(), reason);
 }
 
 async fn lapse_of(node: &TestNode, approval: &Approval, action: &Action) -> Option<Reason> {
-    node.approvals.lapse(&approver(), approval, action).await.unwrap()
+    let basis = node.records.visibility.basis_of(approval, action).await.unwrap();
+    node.approvals.lapse(&approver(), approval, action, &basis).await.unwrap()
 }
 
 #[tokio::test]

@@ -9,7 +9,7 @@ use crate::error::{AppError, InternalError};
 use crate::records::mirror::Mirror;
 use crate::records::reading::RecordReader;
 use crate::records::reading::shown::ShownRecord;
-use crate::records::view::{ReceivedCopy, RecordFilter, RecordView};
+use crate::records::view::{RecordFilter, RecordView};
 use crate::records::{Position, ROWS_PER_PAGE};
 
 /// The bytes in which a record reaches the follower. It has changed if they have.
@@ -21,6 +21,15 @@ enum Order {
     Gone,
     Own(u64),
     Received(u64),
+}
+
+impl Order {
+    fn of(record: &RecordView) -> Self {
+        match record {
+            RecordView::Own(own) => Self::Own(own.row.position),
+            RecordView::Received(copy) => Self::Received(copy.position),
+        }
+    }
 }
 
 /// What one person's comparisons have found.
@@ -68,8 +77,13 @@ impl Comparison {
         !self.differing.is_empty()
     }
 
-    pub(super) fn take_next(&mut self) -> Option<RecordId> {
-        self.differing.pop_first().map(|(_, id)| id)
+    /// The first records that differ. They stay until [`Self::remove_first`].
+    pub(super) fn first_found(&self, count: usize) -> Vec<RecordId> {
+        self.differing.iter().take(count).map(|(_, id)| *id).collect()
+    }
+
+    pub(super) fn remove_first(&mut self) {
+        self.differing.pop_first();
     }
 
     /// Whether a copy has expired since it was compared.
@@ -103,28 +117,22 @@ impl Comparison {
             let unseen: Vec<RecordId> = std::iter::from_fn(|| sweep.unseen.pop_first()).take(ROWS_PER_PAGE).collect();
             return self.compare_ids(mirror, &unseen).await;
         };
-        let rows = self.records.rows_from(&self.person, &RecordFilter::default(), place).await?;
+        let rows = self.records.rows_without_parties(&self.person, &RecordFilter::default(), place).await?;
         sweep.place = match rows.last() {
             Some((last, _)) => Some(Position { below: Some(*last), ..place }),
             None => place.received.then_some(Position::OWN),
         };
-        for (_, record) in rows {
-            if self.is_shown(&record) {
-                sweep.unseen.remove(&record.id());
-                self.compare_shown(mirror, record).await?;
-            }
+        let records = rows.into_iter().map(|(_, record)| record).collect();
+        for id in self.compare_shown(mirror, records).await? {
+            sweep.unseen.remove(&id);
         }
         Ok(())
     }
 
     async fn compare_ids(&mut self, mirror: &Mirror, ids: &[RecordId]) -> Result<(), AppError> {
-        let mut not_shown: BTreeSet<RecordId> = ids.iter().copied().collect();
-        for record in self.load(ids).await? {
-            if self.is_shown(&record) {
-                not_shown.remove(&record.id());
-                self.compare_shown(mirror, record).await?;
-            }
-        }
+        let records = self.records.load_without_parties(&self.person, ids).await?;
+        let shown = self.compare_shown(mirror, records).await?;
+        let not_shown = ids.iter().copied().filter(|id| !shown.contains(id));
         for id in not_shown {
             self.struck.remove(&id);
             let is_late_recall = mirror.unexplained().contains(&id) && self.is_recalled(id).await?;
@@ -135,37 +143,30 @@ impl Comparison {
         Ok(())
     }
 
-    /// Loads these own records and copies, and skips the ids that do not exist.
-    async fn load(&self, ids: &[RecordId]) -> Result<Vec<RecordView>, AppError> {
-        let store = &self.records.store;
-        let rows = store.records().get_many(ids).await.map_err(InternalError::Store)?;
-        let own = self.records.own_all(&self.person, rows).await?;
-        let mut found: Vec<RecordView> = own.into_iter().map(|own| RecordView::Own(Box::new(own))).collect();
-        for copy in store.copies().get_many(ids).await.map_err(InternalError::Store)? {
-            found.push(RecordView::Received(Box::new(ReceivedCopy::read(copy)?)));
-        }
-        Ok(found)
-    }
-
     fn is_shown(&self, record: &RecordView) -> bool {
         !record.is_taken_back() && self.records.visibility.may_see_view(&self.person, record)
     }
 
-    async fn compare_shown(&mut self, mirror: &Mirror, record: RecordView) -> Result<(), AppError> {
-        self.note_dependencies(&record);
-        let id = record.id();
-        let order = match &record {
-            RecordView::Own(own) => Order::Own(own.row.position),
-            RecordView::Received(copy) => Order::Received(copy.position),
-        };
-        let differs = match mirror.shown().get(&id) {
-            Some(had) => self.digest_of(record).await? != Some(*had),
-            None => true,
-        };
-        if differs {
-            self.differing.insert((order, id));
+    /// Compares those of the records that the person is shown, and returns their ids.
+    async fn compare_shown(
+        &mut self,
+        mirror: &Mirror,
+        mut records: Vec<RecordView>,
+    ) -> Result<BTreeSet<RecordId>, AppError> {
+        records.retain(|record| self.is_shown(record));
+        records.iter().for_each(|record| self.note_dependencies(record));
+        let mut differing: BTreeMap<RecordId, Order> = records.iter().map(|it| (it.id(), Order::of(it))).collect();
+        let ids = differing.keys().copied().collect();
+        // A record that the follower lacks differs whatever it says.
+        records.retain(|record| mirror.shown().contains_key(&record.id()));
+        for shown in self.records.show_with_parties(&self.person, records).await? {
+            let id = shown.id;
+            if mirror.shown().get(&id) == Some(&self.records.tokens.digest(&(self.encode)(shown))) {
+                differing.remove(&id);
+            }
         }
-        Ok(())
+        self.differing.extend(differing.into_iter().map(|(id, order)| (order, id)));
+        Ok(ids)
     }
 
     /// Notes what can change the appearance of a record although no transaction names it.
@@ -181,15 +182,6 @@ impl Comparison {
             RecordView::Received(copy) => {
                 self.next_expiry = self.next_expiry.min(copy.discover.until().unwrap_or(Timestamp::MAX));
             }
-        }
-    }
-
-    /// The digest of a record as the person sees it. `None` if the record has just become hidden.
-    async fn digest_of(&self, record: RecordView) -> Result<Option<u64>, AppError> {
-        match self.records.show(&self.person, record).await {
-            Ok(shown) => Ok(Some(self.records.tokens.digest(&(self.encode)(shown)))),
-            Err(AppError::NotFound(_)) => Ok(None),
-            Err(error) => Err(error),
         }
     }
 

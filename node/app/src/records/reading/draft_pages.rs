@@ -55,23 +55,20 @@ impl RecordReader {
                 (proposal.assessment, proposal.sources) = (None, Vec::new());
                 if let Some(last) = page.last().filter(|_| page.len() >= size || bytes >= PAGE_MAX_BYTES) {
                     let next = self.tokens.seal(LIST, person.name(), last.position);
-                    return Ok((self.show_all(person, page).await?, next));
+                    return Ok((self.show_rows(person, page).await?, next));
                 }
                 bytes += row.document.to_json().len();
                 page.push(row);
             }
             if is_last {
-                return Ok((self.show_all(person, page).await?, String::new()));
+                return Ok((self.show_rows(person, page).await?, String::new()));
             }
         }
     }
 
-    async fn show_all(&self, person: &SpiffeId, rows: Vec<StoredRecord>) -> Result<Vec<ShownRecord>, AppError> {
-        let mut shown = Vec::with_capacity(rows.len());
-        for own in self.own_all(person, rows).await? {
-            shown.push(self.show(person, RecordView::Own(Box::new(own))).await?);
-        }
-        Ok(shown)
+    async fn show_rows(&self, person: &SpiffeId, rows: Vec<StoredRecord>) -> Result<Vec<ShownRecord>, AppError> {
+        let own = self.own_all(person, rows).await?;
+        self.show_all(person, own.into_iter().map(|own| RecordView::Own(Box::new(own))).collect()).await
     }
 
     /// Remembers that an export has these drafts, so that its import can tell which rows were deleted.

@@ -115,12 +115,17 @@ impl RecordReader {
     #[boxed]
     pub async fn may_hold_more(&self, person: &SpiffeId, party: MemberId) -> Result<bool, AppError> {
         let lost = self.store.lost_records().held_by(party).await.map_err(InternalError::Store)?;
-        Ok((lost > 0 && self.visibility.may_see_lost(person)) || self.is_in_doubt(&[party], None).await?)
+        Ok((lost > 0 && self.visibility.may_see_lost(person)) || self.loss_in_doubt(&[party], None).await?.is_some())
     }
 
     /// Whether a record from this time may have more holders than are known, for the same reason.
     pub(crate) async fn may_have_more_holders(&self, created: Timestamp) -> Result<bool, AppError> {
-        self.is_in_doubt(&self.members.recall_sources(), Some(created)).await
+        Ok(self.loss_that_hides_holders(created).await?.is_some())
+    }
+
+    /// The time of the loss for which [`Self::may_have_more_holders`] holds. It holds for all records up to that time.
+    pub(super) async fn loss_that_hides_holders(&self, created: Timestamp) -> Result<Option<Timestamp>, AppError> {
+        self.loss_in_doubt(&self.members.recall_sources(), Some(created)).await
     }
 
     /// The refusal to recall a record of which no release is known.
@@ -136,20 +141,24 @@ impl RecordReader {
         Ok(AppError::Precondition { reason: Reason::NothingToRecall, problem })
     }
 
-    async fn is_in_doubt(&self, parties: &[MemberId], created: Option<Timestamp>) -> Result<bool, AppError> {
-        let Some(loss) = restored::last(&self.store).await? else { return Ok(false) };
+    async fn loss_in_doubt(
+        &self,
+        parties: &[MemberId],
+        created: Option<Timestamp>,
+    ) -> Result<Option<Timestamp>, AppError> {
+        let Some(loss) = restored::last(&self.store).await? else { return Ok(None) };
         if created.is_some_and(|created| created > loss.at) {
-            return Ok(false);
+            return Ok(None);
         }
         if restored::is_recent(&loss) {
-            return Ok(true);
+            return Ok(Some(loss.at));
         }
         for party in parties {
             let resume_point = self.store.outbox().resume_point(*party).await.map_err(InternalError::Store)?;
             if restored::lacks_report(Some(loss), resume_point.as_ref()) {
-                return Ok(true);
+                return Ok(Some(loss.at));
             }
         }
-        Ok(false)
+        Ok(None)
     }
 }

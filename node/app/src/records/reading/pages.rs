@@ -29,6 +29,17 @@ impl RecordReader {
         self.show(person, record).await
     }
 
+    /// Like [`Self::record`] for many that were loaded without their parties. It leaves out what the person may not see.
+    pub(crate) async fn show_with_parties(
+        &self,
+        person: &SpiffeId,
+        mut records: Vec<RecordView>,
+    ) -> Result<Vec<ShownRecord>, AppError> {
+        records.retain(|record| self.visibility.may_see_view(person, record));
+        self.add_parties(person, records.iter_mut().filter_map(RecordView::as_own_mut).collect()).await?;
+        self.show_all(person, records).await
+    }
+
     /// Records that this person may see, newest first: own ones, then received ones. Hidden records do not make a page
     /// shorter.
     ///

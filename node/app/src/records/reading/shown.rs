@@ -4,13 +4,13 @@
 //! clearance and hidden the links to records that they may not know of. Their private fields let the compiler enforce
 //! that. No other type with a stored document leaves this crate, which `direction::documents` tests.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Deref;
 
 use comity_core::approvals::action::Correction;
 use comity_core::approvals::approval::RecordDetails;
 use comity_core::list::BallotId;
-use comity_core::records::document::{Document, Title};
+use comity_core::records::document::{Document, LinkTarget, Title};
 use comity_core::sharing::holder::{AfterRestore, Holder};
 use comity_core::sharing::no_access::NoAccess;
 use comity_core::sharing::share_terms::ShareTerms;
@@ -137,11 +137,48 @@ impl ShownRecord {
 impl RecordReader {
     /// A record with its document. One that the person may not see is not found.
     pub(crate) async fn show(&self, person: &SpiffeId, record: RecordView) -> Result<ShownRecord, AppError> {
-        let mut shown = self.show_in_list(person, &record).ok_or(AppError::NotFound(record.id().kind().as_str()))?;
-        if let Origin::Own(facts) = &mut shown.origin {
-            facts.may_have_more_holders = self.may_have_more_holders(facts.created).await?;
+        let not_found = AppError::NotFound(record.id().kind().as_str());
+        self.show_all(person, vec![record]).await?.pop().ok_or(not_found)
+    }
+
+    /// Records with their documents, in the same order. Those that the person may not see are left out.
+    pub(crate) async fn show_all(
+        &self,
+        person: &SpiffeId,
+        records: Vec<RecordView>,
+    ) -> Result<Vec<ShownRecord>, AppError> {
+        let in_list = |record: RecordView| Some((self.show_in_list(person, &record)?, record));
+        let (mut all, records): (Vec<ShownRecord>, Vec<RecordView>) = records.into_iter().filter_map(in_list).unzip();
+        self.add_effects_of_loss(&mut all).await?;
+        let links: Vec<LinkTarget> = records.iter().flat_map(RecordView::links).collect();
+        let hidden = self.visibility.hidden_among(person, &links).await?;
+        for (shown, record) in all.iter_mut().zip(records) {
+            shown.content = match record {
+                RecordView::Own(own) => ShownContent::Own(Box::new(without_links(own.row.document, &hidden))),
+                RecordView::Received(copy) => ShownContent::Received(views_without_links(copy.documents, &hidden)?),
+            };
+        }
+        Ok(all)
+    }
+
+    /// Adds to own records what a restore of this node's store has left in doubt.
+    async fn add_effects_of_loss(&self, records: &mut [ShownRecord]) -> Result<(), AppError> {
+        let own = records.iter_mut().filter_map(|record| match &mut record.origin {
+            Origin::Own(facts) => Some((record.id, facts.as_mut())),
+            Origin::Received(_) => None,
+        });
+        let own: Vec<(RecordId, &mut OwnFacts)> = own.collect();
+        let Some(earliest) = own.iter().map(|(_, facts)| facts.created).min() else { return Ok(()) };
+        let loss = self.loss_that_hides_holders(earliest).await?;
+        let ids: Vec<RecordId> = own.iter().map(|(id, _)| *id).collect();
+        let reported = self.store.records().with_reported_copies(&ids).await.map_err(InternalError::Store)?;
+        for (id, facts) in own {
+            facts.may_have_more_holders = loss.is_some_and(|loss| facts.created <= loss);
+            if !reported.contains(&id) {
+                continue;
+            }
             let is_in_force = |share: &StoredShare| share.until.is_none_or(|until| until > comity_system::now());
-            for (party, situation, terms) in self.policies.lost_shares_of(shown.id).await? {
+            for (party, situation, terms) in self.policies.lost_shares_of(id).await? {
                 // A lost share beside one in force has extended that.
                 if situation == AfterRestore::LostShare || !facts.shares.get(&party).is_some_and(is_in_force) {
                     facts.shares.remove(&party);
@@ -149,15 +186,7 @@ impl RecordReader {
                 }
             }
         }
-        shown.content = match record {
-            RecordView::Own(own) => {
-                ShownContent::Own(Box::new(self.without_hidden_links(person, own.row.document).await?))
-            }
-            RecordView::Received(copy) => {
-                ShownContent::Received(self.views_without_hidden_links(person, copy.documents).await?)
-            }
-        };
-        Ok(shown)
+        Ok(())
     }
 
     /// Whether any party has ever received a version of a record that the person may see.
@@ -253,31 +282,33 @@ impl RecordReader {
         }
     }
 
-    async fn without_hidden_links(&self, person: &SpiffeId, mut document: Document) -> Result<ShownDocument, AppError> {
+    async fn without_hidden_links(&self, person: &SpiffeId, document: Document) -> Result<ShownDocument, AppError> {
         let hidden = self.visibility.hidden_among(person, document.links()).await?;
-        if let Document::Evidence(evidence) = &mut document {
-            evidence.links.retain(|link| !hidden.contains(link));
-        }
-        Ok(ShownDocument(document))
+        Ok(without_links(document, &hidden))
     }
+}
 
-    async fn views_without_hidden_links(
-        &self,
-        person: &SpiffeId,
-        mut views: Vec<ItemDocument>,
-    ) -> Result<Vec<ItemDocument>, AppError> {
-        let Some(place) = views.iter().position(|it| it.view == ViewName::Links) else { return Ok(views) };
-        let received = views.remove(place);
-        let mut view: LinksView = canonical::from_slice(received.text.as_bytes()).map_err(corrupt_links)?;
-        let hidden = self.visibility.hidden_among(person, &view.links).await?;
-        view.links.retain(|link| !hidden.contains(link));
-        // INVARIANT: a record without links has no such view, so an empty one would tell of a hidden link.
-        if !view.links.is_empty() {
-            let text = String::from_utf8(canonical::to_vec(&view)).map_err(corrupt_links)?;
-            views.insert(place, ItemDocument { text, ..received });
-        }
-        Ok(views)
+fn without_links(mut document: Document, hidden: &BTreeSet<LinkTarget>) -> ShownDocument {
+    if let Document::Evidence(evidence) = &mut document {
+        evidence.links.retain(|link| !hidden.contains(link));
     }
+    ShownDocument(document)
+}
+
+fn views_without_links(
+    mut views: Vec<ItemDocument>,
+    hidden: &BTreeSet<LinkTarget>,
+) -> Result<Vec<ItemDocument>, AppError> {
+    let Some(place) = views.iter().position(|it| it.view == ViewName::Links) else { return Ok(views) };
+    let received = views.remove(place);
+    let mut view: LinksView = canonical::from_slice(received.text.as_bytes()).map_err(corrupt_links)?;
+    view.links.retain(|link| !hidden.contains(link));
+    // INVARIANT: a record without links has no such view, so an empty one would tell of a hidden link.
+    if !view.links.is_empty() {
+        let text = String::from_utf8(canonical::to_vec(&view)).map_err(corrupt_links)?;
+        views.insert(place, ItemDocument { text, ..received });
+    }
+    Ok(views)
 }
 
 fn own_facts(own: &OwnRecord) -> OwnFacts {

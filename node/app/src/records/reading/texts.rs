@@ -1,17 +1,19 @@
 //! The texts of records and of the notes on them, for a search by name.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::personal_data::holdings::{Ended, Place};
 use comity_core::records::conditions::Conditions;
 use comity_core::records::document::{LinkTarget, ReadBody};
+use comity_core::records::mentioned_ids::mentioned_ids;
 use comity_core::subjects::subject::Subject;
 use comity_core::{RecordId, RecordKind, SpiffeId};
-use comity_store::records::StoredRecord;
 
 use crate::error::{AppError, InternalError};
 use crate::personal_data::reading::{Candidate, Candidates, EARLIER_VERSION, PersonalDataHit};
 use crate::records::reading::RecordReader;
+use crate::records::reading::mentions::add_present_text;
 use crate::records::view::{RecordFilter, RecordStanding, RecordView};
 use crate::records::{Position, ROWS_PER_PAGE};
 
@@ -25,39 +27,81 @@ impl RecordReader {
         notes: &mut BTreeMap<String, Candidate>,
         to: &Candidates,
     ) -> Result<u64, AppError> {
-        let lost_shares = self.store.records().lost_shares().await.map_err(InternalError::Store)?;
-        let with_lost_shares: BTreeSet<RecordId> = lost_shares.into_iter().map(|(record, _)| record).collect();
         let mut count = 0;
         loop {
             let rows = self.rows_without_parties(person, &RecordFilter::default(), position).await?;
             position.below = rows.get(ROWS_PER_PAGE - 1).map(|(last, _)| *last);
-            let ids = Vec::from_iter(rows.iter().map(|(_, view)| view.id().to_string()));
-            let conditions = self.notes.note_of_each::<Conditions>(&ids).await?;
-            for (_, view) in rows.iter().filter(|(_, view)| self.visibility.may_see_view(person, view)) {
-                let mut candidate = Candidate::new(holding(view));
-                candidate.target = (view.kind() == RecordKind::Proposal).then(|| LinkTarget::Record(view.id()));
-                match view {
-                    RecordView::Own(own) => {
-                        let conditions = conditions.get(&own.row.id.to_string());
-                        self.add_own_texts(person, &own.row, conditions, &mut candidate).await?;
-                    }
-                    RecordView::Received(copy) => {
-                        copy.documents.iter().for_each(|it| candidate.add_json(it.text.as_bytes(), None, None));
-                    }
-                }
-                if with_lost_shares.contains(&view.id()) {
-                    self.add_reported_purposes(view.id(), &mut candidate).await?;
-                }
-                if let Some(note) = notes.remove(&view.id().to_string()) {
-                    candidate.absorb(note);
-                }
-                to.send(candidate).await?;
-                count += 1;
-            }
+            count += self.send_texts_of(person, rows.into_iter().map(|(_, view)| view).collect(), notes, to).await?;
             if position.below.is_none() {
                 return Ok(count);
             }
         }
+    }
+
+    /// Like [`Self::send_texts`] for own records and then copies, but only for those that may mention one of these ids.
+    pub(crate) async fn send_texts_that_mention(
+        &self,
+        person: &SpiffeId,
+        ids: &BTreeSet<String>,
+        notes: &mut BTreeMap<String, Candidate>,
+        to: &Candidates,
+    ) -> Result<(), AppError> {
+        let mut selected = self.records_that_mention(person, ids).await?;
+        // The index knows only of documents.
+        let mut conditions = self.notes.all_notes::<Conditions>().await?;
+        conditions.retain(|_, all| all.texts().any(|(text, _)| !mentioned_ids(text).is_disjoint(ids)));
+        selected.extend(
+            ids.iter().chain(notes.keys()).chain(conditions.keys()).filter_map(|id| id.parse::<RecordId>().ok()),
+        );
+        let lost_shares = self.store.records().lost_shares().await.map_err(InternalError::Store)?;
+        selected.extend(lost_shares.into_iter().map(|(record, _)| record));
+        let selected: Vec<RecordId> = selected.into_iter().collect();
+        let mut views = self.load_without_parties(person, &selected).await?;
+        views.sort_by_key(|view| match view {
+            RecordView::Own(own) => (false, Reverse(own.row.position)),
+            RecordView::Received(copy) => (true, Reverse(copy.position)),
+        });
+        self.send_texts_of(person, views, notes, to).await.map(drop)
+    }
+
+    /// Sends those of the records that the person may see, and counts them.
+    async fn send_texts_of(
+        &self,
+        person: &SpiffeId,
+        mut views: Vec<RecordView>,
+        notes: &mut BTreeMap<String, Candidate>,
+        to: &Candidates,
+    ) -> Result<u64, AppError> {
+        views.retain(|view| self.visibility.may_see_view(person, view));
+        let ids: Vec<RecordId> = views.iter().map(RecordView::id).collect();
+        let keys: Vec<String> = ids.iter().map(RecordId::to_string).collect();
+        let conditions = self.notes.note_of_each::<Conditions>(&keys).await?;
+        let reported = self.store.records().with_reported_copies(&ids).await.map_err(InternalError::Store)?;
+        let mut earlier = self.earlier_versions(&views).await?;
+        for (view, key) in views.iter().zip(&keys) {
+            let mut candidate = Candidate::new(holding(view));
+            candidate.target = (view.kind() == RecordKind::Proposal).then(|| LinkTarget::Record(view.id()));
+            add_present_text(view, &mut candidate);
+            // INVARIANT: a condition or an earlier version is searched only if the person is cleared for its own marking.
+            for (text, marking) in conditions.get(key).into_iter().flat_map(Conditions::texts) {
+                if self.notes.may_read_condition(person, &marking) {
+                    candidate.add("conditions", text.clone(), Some(&marking));
+                }
+            }
+            for (written, document) in earlier.remove(&view.id()).unwrap_or_default() {
+                if self.policies.is_cleared(person, view.id().originator(), document.marking(), written) {
+                    candidate.add_json(&document.to_json(), Some(EARLIER_VERSION), Some(document.marking()));
+                }
+            }
+            if reported.contains(&view.id()) {
+                self.add_reported_purposes(view.id(), &mut candidate).await?;
+            }
+            if let Some(note) = notes.remove(key) {
+                candidate.absorb(note);
+            }
+            to.send(candidate).await?;
+        }
+        Ok(views.len() as u64)
     }
 
     /// Each own or each received record of one kind that a person may see, with its subject if that was released.
@@ -86,35 +130,6 @@ impl RecordReader {
         let reported = self.store.records().terms_of_lost_shares(record).await.map_err(InternalError::Store)?;
         for purpose in reported.into_values().filter_map(|terms| terms.purpose) {
             to.add("purpose", purpose.text, None);
-        }
-        Ok(())
-    }
-
-    /// INVARIANT: an earlier version or a condition is searched only if the person is cleared for its own marking.
-    async fn add_own_texts(
-        &self,
-        person: &SpiffeId,
-        row: &StoredRecord,
-        conditions: Option<&Conditions>,
-        to: &mut Candidate,
-    ) -> Result<(), AppError> {
-        to.add_json(&row.document.to_json(), None, None);
-        for (text, marking) in conditions.into_iter().flat_map(Conditions::texts) {
-            if self.notes.may_read_condition(person, &marking) {
-                to.add("conditions", text.clone(), Some(&marking));
-            }
-        }
-        if row.ordinal == 1 {
-            return Ok(());
-        }
-        let records = self.store.records();
-        for earlier in records.versions(row.id).await.map_err(InternalError::Store)? {
-            if earlier.ordinal < row.ordinal
-                && let Some(document) = records.version(row.id, earlier.version).await.map_err(InternalError::Store)?
-                && self.policies.is_cleared(person, row.id.originator(), document.marking(), earlier.at)
-            {
-                to.add_json(&document.to_json(), Some(EARLIER_VERSION), Some(document.marking()));
-            }
         }
         Ok(())
     }

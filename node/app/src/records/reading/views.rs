@@ -38,15 +38,22 @@ impl RecordReader {
         }
     }
 
-    pub(crate) async fn rows_from(
+    /// Loads these own records and copies, and skips the ids that do not exist or are damaged. The own records are
+    /// those of [`Self::own_without_parties`].
+    pub(crate) async fn load_without_parties(
         &self,
         person: &SpiffeId,
-        filter: &RecordFilter,
-        place: Position,
-    ) -> Result<Vec<(u64, RecordView)>, AppError> {
-        let mut rows = self.rows_without_parties(person, filter, place).await?;
-        self.add_parties(person, rows.iter_mut().filter_map(|(_, record)| record.as_own_mut()).collect()).await?;
-        Ok(rows)
+        ids: &[RecordId],
+    ) -> Result<Vec<RecordView>, AppError> {
+        let (own, received): (Vec<RecordId>, Vec<RecordId>) =
+            ids.iter().partition(|id| id.originator() == self.members.member());
+        let rows = self.store.records().get_many(&own).await.map_err(InternalError::Store)?;
+        let own = self.own_without_parties(person, rows).await?;
+        let mut found: Vec<RecordView> = own.into_iter().map(|own| RecordView::Own(Box::new(own))).collect();
+        for copy in self.store.copies().get_many(&received).await.map_err(InternalError::Store)? {
+            found.push(RecordView::Received(Box::new(ReceivedCopy::read(copy)?)));
+        }
+        Ok(found)
     }
 
     /// As [`Self::rows_without_parties`], for the own records among `ids`, which an index has found.
@@ -66,7 +73,7 @@ impl RecordReader {
     }
 
     /// One page. Its own records are those of [`Self::own_without_parties`].
-    pub(super) async fn rows_without_parties(
+    pub(crate) async fn rows_without_parties(
         &self,
         person: &SpiffeId,
         filter: &RecordFilter,

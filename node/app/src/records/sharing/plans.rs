@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::approvals::action::SharedVersion;
 use comity_core::list::EntryId;
-use comity_core::{MemberId, RecordId, Timestamp, VersionId};
+use comity_core::{MemberId, RecordId, RecordKind, Timestamp, VersionId};
 use comity_store::records::{NewRecord, NewShare, RecordError, Revision, StoredRecord, StoredShare};
 
 use crate::error::{AppError, InternalError};
@@ -37,7 +37,11 @@ impl RecordSharing {
             terms: StoredShare { until, onward: None },
             at: comity_system::now(),
         };
-        for row in self.rows_that_may_leave(&share.records).await? {
+        let to_read = match context {
+            PlanContext::Page { .. } => self.without_unchanged_evidence(&share.records).await?,
+            PlanContext::Request(_) | PlanContext::Decision(_) => share.records.clone(),
+        };
+        for row in self.rows_that_may_leave(&to_read).await? {
             self.editor.check_links_to_proposals(Some(row.id), &row.document, parties).await?;
             if context.is_open() {
                 self.ensure_support_is_for_present_text(&row).await?;
@@ -46,6 +50,19 @@ impl RecordSharing {
         }
         self.ensure_no_later_decision(context, &share).await?;
         Ok(RecordPlan::Release { new: Vec::new(), shares: vec![share] })
+    }
+
+    /// Every list of approvals plans each pending share, and reading its records would take most of that time. The text
+    /// of evidence or of an incident never stands in the way of a share.
+    async fn without_unchanged_evidence(
+        &self,
+        records: &[(RecordId, VersionId)],
+    ) -> Result<Vec<(RecordId, VersionId)>, AppError> {
+        let ids = records.iter().map(|(id, _)| *id);
+        let ids: Vec<RecordId> =
+            ids.filter(|id| matches!(id.kind(), RecordKind::Evidence | RecordKind::Incident)).collect();
+        let in_force = self.store.records().versions_in_force(&ids).await.map_err(InternalError::Store)?;
+        Ok(records.iter().filter(|(id, version)| in_force.get(id) != Some(version)).copied().collect())
     }
 
     /// A new version that keeps the shares. `parties` are those that its author knew of.

@@ -27,7 +27,10 @@ pub(crate) struct ApprovalBasis {
 impl ApprovalBasis {
     /// A marking that covers all of them, if there are any.
     pub(crate) fn marking(&self) -> Option<Marking> {
-        self.markings.iter().map(|(_, marking, _)| marking.clone()).reduce(|all, next| all.combine(&next))
+        // The records of a large share mostly have one marking, and comparing is much quicker than combining.
+        let mut markings: Vec<&Marking> = self.markings.iter().map(|(_, marking, _)| marking).collect();
+        markings.dedup();
+        markings.into_iter().cloned().reduce(|all, next| all.combine(&next))
     }
 }
 
@@ -95,26 +98,27 @@ impl RecordVisibility {
     }
 
     /// The basis of an approval, if this person may see the approval.
-    ///
-    /// INVARIANT: a reader is cleared for its records as they were marked then, and as they are marked now.
     pub(crate) async fn visible_basis(
         &self,
         person: &SpiffeId,
         approval: &Approval,
         action: &Action,
     ) -> Result<Option<ApprovalBasis>, AppError> {
-        let has_role = match person.role() {
-            Role::Approver => true,
-            // Operators may read neither policies, nor the table of people, nor the pinned keys.
-            Role::Operator => !matches!(action, Action::Policy(_) | Action::Pins(_)),
-            // These roles may not read records, and the summaries of other actions name subjects.
-            role @ (Role::Policy | Role::Admin) => action.about().also_for == Some(role),
-            Role::Auditor | Role::Node => false,
-        };
-        if !has_role {
+        if !has_role_for(person, action) {
             return Ok(None);
         }
         let basis = self.basis_of(approval, action).await?;
+        Ok(self.may_see_approval(person, approval, action, &basis).await?.then_some(basis))
+    }
+
+    /// INVARIANT: a reader is cleared for its records as they were marked then, and as they are marked now.
+    pub(crate) async fn may_see_approval(
+        &self,
+        person: &SpiffeId,
+        approval: &Approval,
+        action: &Action,
+        basis: &ApprovalBasis,
+    ) -> Result<bool, AppError> {
         let is_cleared = match action {
             Action::Recall(RecallAction::RecallLost { .. }) => self.may_see_lost(person),
             Action::Recall(RecallAction::EraseReasons { marking, .. }) => {
@@ -122,15 +126,26 @@ impl RecordVisibility {
             }
             // INVARIANT: "all" exists only for those who may know one of its records.
             Action::Recall(RecallAction::TakeBack(take_back)) if take_back.records.is_empty() => false,
-            _ => self.hidden_in(person, &basis).next().is_none(),
+            _ => self.hidden_in(person, basis).next().is_none(),
         };
         // INVARIANT: nobody approves a correction of which they would not be shown every change.
         let changed_links = action.correction().into_iter().flat_map(|correction| &correction.changed_links);
         for record in basis.unknown.iter().chain(changed_links) {
             if !self.may_know_existing(person, *record).await? {
-                return Ok(None);
+                return Ok(false);
             }
         }
-        Ok(is_cleared.then_some(basis))
+        Ok(is_cleared && has_role_for(person, action))
+    }
+}
+
+fn has_role_for(person: &SpiffeId, action: &Action) -> bool {
+    match person.role() {
+        Role::Approver => true,
+        // Operators may read neither policies, nor the table of people, nor the pinned keys.
+        Role::Operator => !matches!(action, Action::Policy(_) | Action::Pins(_)),
+        // These roles may not read records, and the summaries of other actions name subjects.
+        role @ (Role::Policy | Role::Admin) => action.about().also_for == Some(role),
+        Role::Auditor | Role::Node => false,
     }
 }

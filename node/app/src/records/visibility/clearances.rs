@@ -83,7 +83,16 @@ impl RecordVisibility {
 
     /// Decides by a record's last marking. `None` if this node knows nothing of the record.
     async fn is_cleared_for(&self, person: &SpiffeId, record: RecordId) -> Result<Option<bool>, AppError> {
-        if let Some(last) = self.marking_history(record).await?.last() {
+        self.is_cleared_by(person, record, &self.marking_history(record).await?).await
+    }
+
+    async fn is_cleared_by(
+        &self,
+        person: &SpiffeId,
+        record: RecordId,
+        history: &[MarkedVersion],
+    ) -> Result<Option<bool>, AppError> {
+        if let Some(last) = history.last() {
             return Ok(Some(self.policies.is_cleared(person, record.originator(), &last.marking, last.since)));
         }
         let recalled = self.store.received_recalls().list(Some(record), 1).await.map_err(InternalError::Store)?;
@@ -170,18 +179,22 @@ impl RecordVisibility {
         person: &SpiffeId,
         links: &[LinkTarget],
     ) -> Result<BTreeSet<LinkTarget>, AppError> {
+        let linked = links.iter().filter_map(|link| if let LinkTarget::Record(id) = link { Some(*id) } else { None });
+        let mut records: BTreeSet<RecordId> = linked.collect();
+        // The examples have an id of zeros. No record gets it, and people must be able to replace it.
+        records.retain(|record| *record != RecordId::new(record.originator(), record.kind(), [0; 10]));
+        let records: Vec<RecordId> = records.into_iter().collect();
+        let histories = self.store.markings().histories(&records).await.map_err(InternalError::Store)?;
         let mut hidden = BTreeSet::new();
-        for link in links {
-            let LinkTarget::Record(record) = *link else { continue };
-            // The examples have an id of zeros. No record gets it, and people must be able to replace it.
-            if record == RecordId::new(record.originator(), record.kind(), [0; 10]) {
-                continue;
-            }
+        for record in records {
             // A partner's ballot shows that its proposal exists, whether or not this node has a copy.
             let is_tabled = record.originator() != self.members.member()
                 && self.consensus.read(|list| list.ballot_of(record).is_some());
-            if !((is_tabled && self.may_see_lost(person)) || self.may_know(person, record).await?) {
-                hidden.insert(link.clone());
+            let history = histories.get(&record).map(Vec::as_slice).unwrap_or_default();
+            let is_known = (is_tabled && self.may_see_lost(person))
+                || self.is_cleared_by(person, record, history).await?.unwrap_or(false);
+            if !is_known {
+                hidden.insert(LinkTarget::Record(record));
             }
         }
         Ok(hidden)

@@ -181,12 +181,14 @@ impl Query {
             Raw::Postgres(session) => session.run(|it| Box::pin(self.postgres().execute(it))).await??.rows_affected(),
         };
         connection.note_change(changed > 0);
+        #[cfg(feature = "testing")]
+        crate::database::sql_counts::note_statement(0);
         Ok(changed)
     }
 
     pub(crate) async fn fetch_all(self, connection: &mut Connection) -> Result<Vec<Row>, StoreError> {
         connection.note_change(self.may_change());
-        Ok(match connection.raw() {
+        let rows: Vec<Row> = match connection.raw() {
             Raw::Sqlite(connection) => {
                 self.sqlite().fetch_all(connection).await?.into_iter().map(Row::Sqlite).collect()
             }
@@ -194,17 +196,23 @@ impl Query {
                 let rows = session.run(|it| Box::pin(self.postgres().fetch_all(it))).await??;
                 rows.into_iter().map(Row::Postgres).collect()
             }
-        })
+        };
+        #[cfg(feature = "testing")]
+        crate::database::sql_counts::note_statement(rows.len());
+        Ok(rows)
     }
 
     pub(crate) async fn fetch_optional(self, connection: &mut Connection) -> Result<Option<Row>, StoreError> {
         connection.note_change(self.may_change());
-        Ok(match connection.raw() {
+        let row = match connection.raw() {
             Raw::Sqlite(connection) => self.sqlite().fetch_optional(connection).await?.map(Row::Sqlite),
             Raw::Postgres(session) => {
                 session.run(|it| Box::pin(self.postgres().fetch_optional(it))).await??.map(Row::Postgres)
             }
-        })
+        };
+        #[cfg(feature = "testing")]
+        crate::database::sql_counts::note_statement(usize::from(row.is_some()));
+        Ok(row)
     }
 
     fn may_change(&self) -> bool {

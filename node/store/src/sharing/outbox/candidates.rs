@@ -11,8 +11,8 @@ use crate::database::columns::{self, sql_limit};
 use crate::database::sql::{Row, query, select_in};
 use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
+use crate::records::known_markings::KnownMarkings;
 use crate::records::rows::VIEWS;
-use crate::sharing::outbox::markings::Markings;
 use crate::sharing::outbox::types::{DeliveryCandidate, SealedDocuments};
 use crate::sharing::shares::{codec, table};
 
@@ -37,7 +37,7 @@ macro_rules! select {
 /// The records that are queued for a party, in the order of ids, with their documents.
 pub(super) async fn pending(
     connection: &mut Connection,
-    markings: &Markings,
+    markings: &KnownMarkings,
     sealer: &Sealer,
     party: MemberId,
     after: Option<RecordId>,
@@ -63,7 +63,7 @@ pub(super) async fn pending(
 /// The given records, whether or not they are queued, with documents if `documents` is set. Missing ones are left out.
 pub(super) async fn of(
     connection: &mut Connection,
-    markings: &Markings,
+    markings: &KnownMarkings,
     sealer: &Sealer,
     party: MemberId,
     records: &[RecordId],
@@ -76,7 +76,7 @@ pub(super) async fn of(
 /// Gives each covering note its proposal in place of its link, which no party is sent.
 async fn with_accompanied(
     connection: &mut Connection,
-    markings: &Markings,
+    markings: &KnownMarkings,
     sealer: &Sealer,
     party: MemberId,
     mut found: Vec<DeliveryCandidate>,
@@ -100,7 +100,7 @@ async fn with_accompanied(
 
 async fn by_ids(
     connection: &mut Connection,
-    markings: &Markings,
+    markings: &KnownMarkings,
     sealer: &Sealer,
     party: MemberId,
     records: &[RecordId],
@@ -126,10 +126,11 @@ async fn by_ids(
 
 async fn read_all(
     connection: &mut Connection,
-    markings: &Markings,
+    markings: &KnownMarkings,
     sealer: &Sealer,
     rows: &[Row],
 ) -> Result<Vec<DeliveryCandidate>, StoreError> {
+    let mut links = links_of(connection, rows).await?;
     let mut found = Vec::with_capacity(rows.len());
     for row in rows {
         let record: RecordId = columns::parse_column(row, "id")?;
@@ -140,10 +141,6 @@ async fn read_all(
             let terms = codec::terms(row, || sealer.key(&record.to_string(), &columns::bytes(row, "seal_key")?));
             share = sealer.unless_damaged(record, terms)?;
         }
-        let links = match columns::count(row, "links")? {
-            0 => Vec::new(),
-            _ => links(connection, record).await?,
-        };
         let sealed = match columns::bytes_if_any(row, VIEWS)? {
             Some(views) => Some(SealedDocuments { key: columns::bytes(row, "seal_key")?, views }),
             None => None,
@@ -160,7 +157,7 @@ async fn read_all(
             taken_back: recalled || columns::text(row, "state")? == "withdrawn",
             share,
             reported: codec::reported_copy(row)?,
-            links,
+            links: links.remove(&record).unwrap_or_default(),
             accompanied: None,
             sealed,
         });
@@ -187,10 +184,21 @@ pub(super) async fn exceptions(
     Ok(found)
 }
 
-async fn links(connection: &mut Connection, record: RecordId) -> Result<Vec<LinkTarget>, StoreError> {
-    let rows = query("SELECT target FROM record_link WHERE record = $1 ORDER BY target")
-        .bind(record.to_string())
-        .fetch_all(connection)
-        .await?;
-    rows.iter().map(|row| columns::parse_column(row, "target")).collect()
+/// The links of the selected records.
+async fn links_of(
+    connection: &mut Connection,
+    rows: &[Row],
+) -> Result<BTreeMap<RecordId, Vec<LinkTarget>>, StoreError> {
+    let mut keys = Vec::new();
+    for row in rows {
+        if columns::count(row, "links")? > 0 {
+            keys.push(columns::text(row, "id")?);
+        }
+    }
+    let select = "SELECT record, target FROM record_link WHERE record IN ";
+    let mut links = BTreeMap::<RecordId, Vec<LinkTarget>>::new();
+    for row in select_in(connection, select, None, &keys, " ORDER BY record, target").await? {
+        links.entry(columns::parse_column(&row, "record")?).or_default().push(columns::parse_column(&row, "target")?);
+    }
+    Ok(links)
 }

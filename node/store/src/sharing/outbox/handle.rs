@@ -2,18 +2,18 @@
 
 use crate::database::Database;
 use crate::encryption::seal::Sealer;
-use crate::sharing::outbox::markings::Markings;
+use crate::records::known_markings::KnownMarkings;
 
 /// The outboxes of all partners.
 #[derive(Debug, Clone)]
 pub struct Outbox {
     pub(super) database: Database,
     pub(super) sealer: Sealer,
-    pub(super) markings: Markings,
+    pub(super) markings: KnownMarkings,
 }
 
 impl Outbox {
     pub(crate) fn new(database: Database, sealer: Sealer) -> Self {
-        Self { database, sealer, markings: Markings::default() }
+        Self { database, sealer, markings: KnownMarkings::default() }
     }
 }
