@@ -29,6 +29,8 @@ const YEAR: Duration = Duration::from_hours(365 * 24);
 const OPEN_BALLOTS: usize = 20;
 /// Pending shares of 1,000 records each, which must not slow the work on others.
 const LARGE_SHARES: usize = 9;
+/// One person can have 1,000 requests waiting, and the commands make more.
+const PENDING_MAX: usize = 950;
 const SHARE_MAX: usize = 1_000;
 /// A recipient to which no marking releases anything, so that partners can ask for that.
 const OUTSIDER: &str = "OPCW";
@@ -73,7 +75,7 @@ impl Ministry {
         ministry.remember("today", vec![today()]);
         ministry.add_records(federation, records).await?;
         ministry.add_cases(federation).await?;
-        ministry.add_pending_approvals(federation, records / 40).await?;
+        ministry.add_pending_approvals(federation, PENDING_MAX.min(records / 40)).await?;
         Ok(ministry)
     }
 
