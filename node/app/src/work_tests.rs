@@ -11,7 +11,7 @@ use serde_json::json;
 
 use crate::recalls::take_back_tests::node;
 use crate::records::reading::shown::ShownRecord;
-use crate::records::view::RecordFilter;
+use crate::records::view::{RecordFilter, RecordStanding};
 use crate::tasks::TaskFilter;
 use crate::test_node::{TestNode, approver, operator};
 
@@ -79,6 +79,24 @@ async fn a_list_of_shared_evidence_takes_no_statement_for_each_record() {
         counts
     })
     .await;
+    assert_eq!(more.statements, few.statements);
+}
+
+#[tokio::test]
+async fn the_list_of_recalled_records_reads_no_others() {
+    let [few, more] = at_both_sizes(async |ministry| {
+        let filter = RecordFilter { standing: Some(RecordStanding::Recalled), ..RecordFilter::default() };
+        let (page, counts) = SqlCounts::of(ministry.node.records.reader.records(&operator(), &filter, "", 100)).await;
+        assert!(page.unwrap().records.is_empty());
+        counts
+    })
+    .await;
+    assert_eq!(more, few);
+}
+
+#[tokio::test]
+async fn a_share_takes_no_statement_for_each_record() {
+    let [few, more] = at_both_sizes(async |ministry| SqlCounts::of(ministry.share()).await.1).await;
     assert_eq!(more.statements, few.statements);
 }
 

@@ -239,7 +239,6 @@ impl Records {
         below: Option<u64>,
         limit: usize,
     ) -> Result<Vec<StoredRecord>, StoreError> {
-        let (mut connection, mut page) = (self.database.read().await?, Page::new(below, limit.min(LIST_MAX_ROWS)));
         let select = match kind {
             None => "SELECT id, position FROM record WHERE position < $1 AND $3 = '' ORDER BY position DESC LIMIT $2",
             Some(_) => {
@@ -247,6 +246,31 @@ impl Records {
                         ORDER BY position DESC LIMIT $2"
             }
         };
+        self.page(select, kind, below, limit).await
+    }
+
+    /// Like [`Self::list`], for the records that are recalled.
+    #[boxed]
+    pub async fn list_recalled(
+        &self,
+        kind: Option<RecordKind>,
+        below: Option<u64>,
+        limit: usize,
+    ) -> Result<Vec<StoredRecord>, StoreError> {
+        let select = "SELECT id, position FROM record WHERE position < $1 AND recalled_at IS NOT NULL
+                      AND ($3 = '' OR kind = $3) ORDER BY position DESC LIMIT $2";
+        self.page(select, kind, below, limit).await
+    }
+
+    async fn page(
+        &self,
+        select: &'static str,
+        kind: Option<RecordKind>,
+        below: Option<u64>,
+        limit: usize,
+    ) -> Result<Vec<StoredRecord>, StoreError> {
+        let mut connection = self.database.read().await?;
+        let mut page = Page::new(below, limit.min(LIST_MAX_ROWS));
         while let Some(rows) = page.next_rows(&mut connection, select, kind.map_or("", RecordKind::as_str)).await? {
             let ids: Vec<RecordId> =
                 rows.iter().map(|row| columns::parse_column(row, "id")).collect::<Result<_, _>>()?;

@@ -75,10 +75,11 @@ impl PossibleUses<'_> {
 impl Recalls {
     /// A record with its ballots. For the proposal of an annulled entry, those are all ballots on the entry.
     pub(crate) fn with_ballots(&self, record: RecordId) -> ErasedRecord {
-        if record.kind() != RecordKind::Proposal {
-            return ErasedRecord { record, ballots: BTreeSet::new(), entries: BTreeSet::new() };
-        }
         self.consensus.read(|list| {
+            // Working out a case takes long, and most records were never tabled.
+            if record.kind() != RecordKind::Proposal || ballots_on(list, record).next().is_none() {
+                return ErasedRecord { record, ballots: BTreeSet::new(), entries: BTreeSet::new() };
+            }
             let mut ballots = Case::of(list, &CaseId::Proposal(record)).ballots_of_entry();
             ballots.retain(|ballot| ballot.proposal() == Some(record) || is_proposal_of_annulled(list, record));
             let entries = ballots_on(list, record).filter_map(adopted_entry).filter(|it| list.is_annulled(it));

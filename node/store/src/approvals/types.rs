@@ -123,7 +123,8 @@ impl Approval {
 
     /// Whether its action or its summary has one of these ids as comity writes them. It is much quicker than parsing.
     pub fn has_any_id(&self, ids: &[String]) -> bool {
-        let payload = String::from_utf8_lossy(&self.payload);
+        // A payload that is no text is no action either, and the caller learns of that by parsing it.
+        let Ok(payload) = str::from_utf8(&self.payload) else { return true };
         ids.iter().any(|id| self.summary.contains(id) || payload.contains(id))
     }
 

@@ -15,7 +15,7 @@ use crate::encryption::seal::Sealer;
 use crate::error::StoreError;
 use crate::records::later_decisions::{self, LaterDecision};
 use crate::records::rows::{self, LostVersionState};
-use crate::records::types::{NewRecord, NewShare, RecordError, RecordState};
+use crate::records::types::{NewRecord, NewShare, RecordError, RecordState, StoredRecord};
 use crate::records::{Records, insert, lost_version};
 use crate::restore::erasure_journal::ErasureJournal;
 use crate::restore::taken_back;
@@ -177,8 +177,16 @@ async fn mark_as_shared(
     erasures: &ErasureJournal,
     new: &NewShare,
 ) -> Result<(), RecordError> {
+    let ids: Vec<RecordId> = new.records.iter().map(|(id, _)| *id).collect();
+    let loaded = rows::load_all(connection, sealer, &ids).await?;
+    let mut loaded: BTreeMap<RecordId, StoredRecord> = loaded.into_iter().map(|row| (row.id, row)).collect();
+    let mut drafts = Vec::new();
     for (id, expected) in &new.records {
-        let found = rows::require(connection, sealer, *id).await?;
+        let found = match loaded.remove(id) {
+            Some(found) => found,
+            // Reading it alone tells a damaged record from a missing one.
+            None => rows::require(connection, sealer, *id).await?,
+        };
         found.expect_state(&[RecordState::Draft, RecordState::Shared, RecordState::Tabled])?;
         found.expect_version(*expected)?;
         lost_version::expect_up_to_date(erasures, &found)?;
@@ -187,10 +195,12 @@ async fn mark_as_shared(
             rows::set_lost_version_state(connection, *id, LostVersionState::None).await?;
         }
         if found.state == RecordState::Draft {
-            rows::set_state(connection, *id, RecordState::Shared, new.at).await?;
+            drafts.push(id.to_string());
         }
     }
-    let keys: Vec<String> = new.records.iter().map(|(record, _)| record.to_string()).collect();
+    let update = "UPDATE record SET state = 'shared', updated_at = $1 WHERE id IN ";
+    select_in(connection, update, Some(new.at.as_micros().into()), &drafts, "").await?;
+    let keys: Vec<String> = ids.iter().map(RecordId::to_string).collect();
     for party in &new.parties {
         refused::offer_again(connection, *party, &keys).await?;
     }

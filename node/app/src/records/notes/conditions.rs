@@ -129,8 +129,11 @@ impl RecordNotes {
     ) -> Result<(Vec<CautionCode>, Vec<Marking>), AppError> {
         let (mut all, mut markings) = (Vec::new(), Vec::new());
         let may_read = |marking: &Marking| self.may_read_condition(reader, marking);
+        let evidence = released.iter().filter(|id| id.kind() == RecordKind::Evidence);
+        let keys: Vec<String> = evidence.map(RecordId::to_string).collect();
+        let stored = self.note_of_each::<Conditions>(&keys).await?;
         for record in released {
-            let conditions = self.stored_conditions(record).await?;
+            let Some(conditions) = stored.get(&record.to_string()).cloned() else { continue };
             markings.extend(conditions.markings(may_read));
             all.extend(conditions.shown(record, may_read));
         }

@@ -9,7 +9,7 @@ use comity_store::records::titles::Search;
 
 use crate::error::{AppError, InternalError};
 use crate::records::reading::RecordReader;
-use crate::records::view::{OwnRecord, ReceivedCopy, RecordFilter, RecordView};
+use crate::records::view::{OwnRecord, ReceivedCopy, RecordFilter, RecordStanding, RecordView};
 use crate::records::{Position, ROWS_PER_PAGE};
 
 impl RecordReader {
@@ -93,9 +93,12 @@ impl RecordReader {
             };
             return copies.map_err(InternalError::Store)?.into_iter().map(read).collect();
         }
-        let rows = match filter.has_name() {
-            true => self.store.titles().own(search, &may_want).await,
-            false => self.store.records().list(kind, place.below, ROWS_PER_PAGE).await,
+        let rows = if filter.has_name() {
+            self.store.titles().own(search, &may_want).await
+        } else if filter.standing == Some(RecordStanding::Recalled) {
+            self.store.records().list_recalled(kind, place.below, ROWS_PER_PAGE).await
+        } else {
+            self.store.records().list(kind, place.below, ROWS_PER_PAGE).await
         };
         Ok(with_positions(self.own_without_parties(person, rows.map_err(InternalError::Store)?).await?))
     }

@@ -167,9 +167,14 @@ impl RecordSharing {
         }
         violations.into_result()?;
         let mut seen = Vec::with_capacity(records.len());
+        let ids: Vec<RecordId> = records.iter().map(|(id, _)| *id).collect();
+        let mut rows = self.visibility.visible_rows(author, &ids).await?;
         for (id, expected) in records {
-            // INVARIANT: if one record is missing or belongs to a partner, the whole request fails.
-            let row = self.visibility.current(author, id, expected).await?;
+            let row = match rows.remove(&id).filter(|row| expected.is_none_or(|version| version == row.version)) {
+                Some(row) => row,
+                // INVARIANT: if one record is missing or belongs to a partner, the whole request fails. This says why.
+                None => self.visibility.current(author, id, expected).await?,
+            };
             ensure_not_taken_back(&row)?;
             self.ensure_releasable(&row, parties)?;
             seen.push(row);

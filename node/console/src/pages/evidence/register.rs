@@ -36,7 +36,7 @@ texts! { struct Words {
 } }
 
 /// How many own references are read at once, and how many of partners. The lists sort and filter those.
-const PART_SIZE: usize = 200;
+const PART_SIZE: usize = 100;
 /// The names after `?` of the positions where the two lists begin.
 const OWN_FROM: &str = "from";
 const RECEIVED_FROM: &str = "received_from";
