@@ -56,7 +56,7 @@ impl PossibleUses<'_> {
         changes.any(|change| matches!(change, DossierChange::ExhibitWithdrawn { record: of, .. } if *of == record))
     }
 
-    /// The task to tell an authority of new evidence or of a later recall follows from the record, and would go with it.
+    /// The task to tell an authority of new evidence or a later recall follows from the record, and would go with it.
     fn untold_authorities(&self, record: RecordId) -> Vec<ErasureObstacle> {
         let is_news = |change: &DossierChange| match change {
             DossierChange::NewEvidence { record: about }

@@ -77,7 +77,7 @@ impl Eraser {
                 }
                 if !erasable.is_empty() {
                     erase(connection, &sealer, &erasable, at).await?;
-                    // INVARIANT: the lines come before the commit. After a crash in between, the next start erases them.
+                    // INVARIANT: the lines come before the commit. After a crash, the next start erases them.
                     erasures.add_erased(&erasable).await?;
                 }
                 Ok(refused)

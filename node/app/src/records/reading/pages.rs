@@ -29,7 +29,7 @@ impl RecordReader {
         self.show(person, record).await
     }
 
-    /// Like [`Self::record`] for many that were loaded without their parties. It leaves out what the person may not see.
+    /// Like [`Self::record`] for many, loaded without their parties. It leaves out what the person may not see.
     pub(crate) async fn show_with_parties(
         &self,
         person: &SpiffeId,

@@ -82,7 +82,7 @@ impl RecordReader {
             let mut candidate = Candidate::new(holding(view));
             candidate.target = (view.kind() == RecordKind::Proposal).then(|| LinkTarget::Record(view.id()));
             add_present_text(view, &mut candidate);
-            // INVARIANT: a condition or an earlier version is searched only if the person is cleared for its own marking.
+            // INVARIANT: a condition or earlier version is searched only for those cleared for its own marking.
             for (text, marking) in conditions.get(key).into_iter().flat_map(Conditions::texts) {
                 if self.notes.may_read_condition(person, &marking) {
                     candidate.add("conditions", text.clone(), Some(&marking));
