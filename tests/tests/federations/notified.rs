@@ -63,19 +63,22 @@ fn node_command(setup: &Setup, member: &str, words: &[&str], more: &[&str]) -> O
 #[ignore = "slow"]
 async fn people_are_notified_once_and_without_details() {
     let mut setup = Setup::laid_out(&["FR", "DE"], "unanimity");
+    let send = notify(&setup, "DE", "sendmail = \"send\"", &[("operator", "desk-1", "fr")]).join("send");
+    script(
+        &send,
+        &KEEPS.replace("\nnew", "\n[ -e \"$0.works\" ] || { echo 'the queue is closed' >&2; exit 75; }\nnew"),
+    );
+    // The first start asks for the approval of the table of people, of which approvers would be notified.
+    setup.federation.start(PATIENCE).await.unwrap();
+    setup.federation.stop(0, PATIENCE).await;
     let people = [("approver", "desk-2", "fr"), ("approver", "desk-1", "en"), ("operator", "desk-1", "en")];
     let tell = notify(&setup, "FR", "command = [\"tell\"]", &people).join("tell");
-    let send = notify(&setup, "DE", "sendmail = \"send\"", &[("operator", "desk-1", "fr")]).join("send");
 
     // Invalid settings are reported before the node is started.
     let refused = node_command(&setup, "FR", &["config", "check"], &[]);
     let said = String::from_utf8_lossy(&refused.stderr).into_owned();
     assert!(!refused.status.success() && said.contains("notify.command") && said.contains("fr/tell"), "{said}");
     script(&tell, KEEPS);
-    script(
-        &send,
-        &KEEPS.replace("\nnew", "\n[ -e \"$0.works\" ] || { echo 'the queue is closed' >&2; exit 75; }\nnew"),
-    );
     assert!(node_command(&setup, "FR", &["config", "check"], &[]).status.success());
 
     // An administrator sends a test message: by name, as in docs/operation.md, and by role and name.
@@ -138,7 +141,7 @@ async fn people_are_notified_once_and_without_details() {
     let second = table("DOE, Ada").await;
     until_notified(&tell, "Quelque chose", 2).await;
     setup.approve("FR", &second).await;
-    // Both ballots count as tabled together. When somebody else is notified of a third item, the node has completed another check.
+    // Both ballots count as tabled together. A third message to somebody else shows that the node has checked again.
     table("ROE, Max").await;
     until_notified(&tell, "Quelque chose", 3).await;
     assert_eq!(messages_for(&tell, operator).len(), 1);
