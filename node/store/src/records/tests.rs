@@ -1,3 +1,5 @@
+use comity_core::RecordKind;
+use comity_core::records::document::Document;
 use comity_core::sharing::release::ReleaseLevel;
 use comity_core::sharing::view::Views;
 
