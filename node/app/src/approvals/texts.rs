@@ -98,6 +98,8 @@ impl Approvals {
     }
 
     /// It has no title, because a summary can name other people.
+    ///
+    /// INVARIANT: [`may_mention`] looks at every text that is added here.
     async fn texts_of(
         &self,
         person: &SpiffeId,
