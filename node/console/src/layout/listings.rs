@@ -13,4 +13,9 @@ impl RequestContext {
     pub(crate) fn named_listing(&self, key: &'static str, table: Table) -> Listing {
         Listing::new(self.language, key, &self.path, &self.query, &self.query_with_texts, table)
     }
+
+    /// Whether the person has filtered or sorted the list with this key.
+    pub(crate) fn is_filtered_or_sorted(&self, key: &str) -> bool {
+        Listing::is_filtered_or_sorted(key, &self.query)
+    }
 }

@@ -19,6 +19,27 @@ fn register(visitor: &Visitor, about: &str, title: &str) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn the_register_comes_in_parts_and_its_filter_reaches_beyond_the_first() {
+    let setup = Setup::start(&["FR"], "quorum(1/1)").await;
+    let visitor = Visitor::at(&setup).await;
+    visitor.act_as("fr-operator-desk-1");
+    let proposal = setup.draft("FR", &[]).await;
+    register(&visitor, &proposal, "The+crater");
+    for number in 0..100 {
+        register(&visitor, &proposal, &format!("Film+{number}"));
+    }
+
+    let first = visitor.get("/evidence").text;
+    assert!(first.contains("Film 0<") && first.contains("Film 99<") && !first.contains("The crater"), "{first}");
+    let position = first.split("href=\"/evidence?from=").nth(1).unwrap().split('"').next().unwrap();
+    let second = visitor.get(&format!("/evidence?from={position}")).text;
+    assert!(second.contains("The crater") && !second.contains("Film 0<"), "{second}");
+    assert_shows(&visitor, "/evidence?filter=crater", "1 of 101 match the filter");
+    assert_shows(&visitor, "/evidence?sort=-1", "The crater");
+    assert_shows(&visitor, &format!("/evidence?from={position}&filter=film"), "100 of 101 match the filter");
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn evidence_is_edited_and_attached_to_what_a_search_finds() {
     let setup = Setup::start(&["FR"], "quorum(1/1)").await;
     let visitor = Visitor::at(&setup).await;

@@ -58,6 +58,10 @@ pub(crate) struct Heading {
     pub(crate) sorted: &'static str,
 }
 
+fn value_name(key: &str, value: &str) -> String {
+    if key.is_empty() { value.to_owned() } else { format!("{key}-{value}") }
+}
+
 impl Listing {
     /// `table` has all rows. `key` tells several lists of one page apart, and is empty for the first.
     pub(crate) fn new(
@@ -92,6 +96,11 @@ impl Listing {
         listing.begin = listing.asked("page").parse::<usize>().unwrap_or_default().min(last_page);
         listing.table.rows = rows.into_iter().skip(listing.begin).take(ROWS).collect();
         listing
+    }
+
+    /// Whether the address filters or sorts the list with this key.
+    pub(crate) fn is_filtered_or_sorted(key: &str, query: &Fields) -> bool {
+        ["filter", "tag", "sort"].iter().any(|value| !query.get(&value_name(key, value)).is_empty())
     }
 
     fn filter(&mut self, rows: &mut Vec<Vec<Cell>>) {
@@ -136,7 +145,7 @@ impl Listing {
 
     /// The name that one of this list's values has after `?`.
     pub(crate) fn name(&self, value: &str) -> String {
-        if self.key.is_empty() { value.to_owned() } else { format!("{}-{value}", self.key) }
+        value_name(self.key, value)
     }
 
     pub(crate) fn asked(&self, value: &str) -> &str {

@@ -26,20 +26,40 @@ texts! { struct Words {
     received: "Evidence shared by partners", "Preuves partagées par des partenaires";
     search: "Search all evidence", "Rechercher dans toutes les preuves";
     search_hint: "Enter all or part of the title.", "Saisissez tout ou partie de l’intitulé.";
-    more: "These lists have only a part of the references, the newest first. Their filters and their order apply to \
-        this part. The search covers all.",
-        "Ces listes ne contiennent qu’une partie des références, en commençant par les plus récentes. Les filtres et le \
-        tri portent sur cette partie, et la recherche sur l’ensemble.";
+    more: "Each list shows 100 references at a time, the newest first. If you filter or sort a list, that covers \
+        its newest 2,000 references. The search covers all.",
+        "Chaque liste affiche 100 références à la fois, en commençant par les plus récentes. Le filtre et le tri d’une \
+        liste portent sur ses 2 000 références les plus récentes, et la recherche sur l’ensemble.";
     older_own: "Older references of your ministry", "Références plus anciennes de votre ministère";
     older_received: "Older references of partners", "Références plus anciennes des partenaires";
     changed: "Last updated", "Dernière mise à jour";
 } }
 
-/// How many own references are read at once, and how many of partners. The lists sort and filter those.
+/// How many references of a list are read at once.
 const PART_SIZE: usize = 100;
-/// The names after `?` of the positions where the two lists begin.
-const OWN_FROM: &str = "from";
-const RECEIVED_FROM: &str = "received_from";
+/// How many are read for a list that the person filters or sorts.
+const FILTERED_MAX: usize = 2_000;
+
+/// One of the page's two lists.
+#[derive(Clone, Copy)]
+struct List {
+    key: &'static str,
+    /// The name after `?` of the position where the list begins.
+    from: &'static str,
+}
+
+const OWN: List = List { key: "", from: "from" };
+const RECEIVED: List = List { key: "partners", from: "received_from" };
+
+/// The references of a list that were read.
+#[derive(Default)]
+struct Part {
+    records: Vec<Record>,
+    /// Whether the list has newer or older references than these.
+    has_others: bool,
+    /// Where the next part begins. It is empty if there is none to link to.
+    next: String,
+}
 
 #[derive(Template)]
 #[template(path = "evidence/register.html")]
@@ -58,27 +78,16 @@ pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Proble
     let (language, words) = (context.language, Words::of(context.language));
     let title = context.searched().to_owned();
     let filter = RecordFilter { title, ..RecordFilter::of_kind(RecordKind::Evidence) };
-    let (mut own, mut next_own) =
-        Record::page(context.node(), &filter, PART_SIZE, context.query_value(OWN_FROM)).await?;
-    // The node lists own records first, and no filter selects only those.
-    if own.last().is_some_and(|last| last.state == RecordState::Received) {
-        own.retain(|record| record.state != RecordState::Received);
-        next_own.clear();
-    }
+    let mut own = read_part(context, OWN, &filter).await?;
     let target = Target::named(context, context.query_value(ABOUT)).await?;
     let mut search = context.search(words.search, words.search_hint);
-    let mut received = Vec::new();
-    let mut next_received = String::new();
+    let mut received = Part::default();
     if target.is_some() {
-        own.retain(is_editable);
+        own.records.retain(is_editable);
         search = search.kept(&[(ABOUT, context.query_value(ABOUT))]);
     } else {
-        let filter = RecordFilter { state: Some(RecordState::Received), ..filter };
-        (received, next_received) =
-            Record::page(context.node(), &filter, PART_SIZE, context.query_value(RECEIVED_FROM)).await?;
+        received = read_part(context, RECEIVED, &RecordFilter { state: Some(RecordState::Received), ..filter }).await?;
     }
-    let positions = [&next_own, &next_received, context.query_value(OWN_FROM), context.query_value(RECEIVED_FROM)];
-    let is_part = positions.iter().any(|position| !position.is_empty());
     let listing = |key, caption, records: &[Record]| {
         let mut table = related::table(context, caption, records);
         table.columns.push(words.changed);
@@ -91,25 +100,38 @@ pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Proble
         context.named_listing(key, table)
     };
     let of_partners = target.is_none().then(|| {
-        let older = next_part(context, words.older_received, RECEIVED_FROM, &next_received);
-        (listing("partners", words.received, &received), older)
+        let older = next_part(context, words.older_received, RECEIVED, &received.next);
+        (listing(RECEIVED.key, words.received, &received.records), older)
     });
-    let of_ministry = (listing("", words.own, &own), next_part(context, words.older_own, OWN_FROM, &next_own));
+    let of_ministry = (listing(OWN.key, words.own, &own.records), next_part(context, words.older_own, OWN, &own.next));
     let page = Register {
         intro: target.as_ref().map_or(words.intro.to_owned(), |it| fill(words.choose, &[&it.cell.text])),
         new: (context.person.role == Role::Operator && target.is_none()).then_some(words.new),
-        more: is_part.then_some(words.more),
+        more: (own.has_others || received.has_others).then_some(words.more),
         search,
         listings: [of_ministry].into_iter().chain(of_partners).collect(),
     };
-    let marking = HighestMarking::of(own.iter().chain(&received).map(|record| record.banner.as_str()));
+    let marking = HighestMarking::of(own.records.iter().chain(&received.records).map(|record| record.banner.as_str()));
     PageContent::new(Evidence::list_title(language), marking.and(&targets::marking(target.as_slice())), &page)
 }
 
+async fn read_part(context: &RequestContext, list: List, filter: &RecordFilter) -> Result<Part, Problem> {
+    let is_filtered = context.is_filtered_or_sorted(list.key);
+    let (size, from) = if is_filtered { (FILTERED_MAX, "") } else { (PART_SIZE, context.query_value(list.from)) };
+    let (mut records, mut next) = Record::page(context.node(), filter, size, from).await?;
+    // The node lists own records first, and no filter selects only those.
+    if filter.state.is_none() && records.last().is_some_and(|last| last.state == RecordState::Received) {
+        records.retain(|record| record.state != RecordState::Received);
+        next.clear();
+    }
+    let has_others = !from.is_empty() || !next.is_empty();
+    Ok(Part { records, has_others, next: if is_filtered { String::new() } else { next } })
+}
+
 /// The link to the part of one list that begins at `position`. The search and the other list stay as they are.
-fn next_part(context: &RequestContext, text: &'static str, name: &str, position: &str) -> Option<Cell> {
-    let values = [Search::NAME, ABOUT, OWN_FROM, RECEIVED_FROM]
-        .map(|field| (field, if field == name { position } else { context.query_value(field) }));
+fn next_part(context: &RequestContext, text: &'static str, list: List, position: &str) -> Option<Cell> {
+    let values = [Search::NAME, ABOUT, OWN.from, RECEIVED.from]
+        .map(|field| (field, if field == list.from { position } else { context.query_value(field) }));
     let to = address("/evidence", values.into_iter().filter(|(_, value)| !value.is_empty()));
     (!position.is_empty()).then(|| Cell::link(text, to))
 }
