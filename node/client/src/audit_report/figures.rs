@@ -1,6 +1,8 @@
 //! What a report counts. A figure depends on one leaf alone, so that a search finds exactly the rows behind it. Only a
 //! recall has several leaves and counts once: see `recalls.rs`.
 
+use std::collections::BTreeSet;
+
 use comity_core::audit::access::{
     APPROVAL_SETTLED, APPROVER_PREFIX, AccessRecord, AccessedResource, BEGIN_PREFIX, NOT_RELEASED, NOTHING_SHOWN,
     Outcome, PAGE_SENT, RECORD_ERASED, SEGMENT_ARCHIVED, TABLED,
@@ -210,7 +212,12 @@ impl Figure {
                 let shown = records.filter(|(.., view)| !matches!(*view, Some("left_out" | NOTHING_SHOWN)));
                 shown.for_each(|(it, ..)| count(S::Exports, &name(), "", kind, it));
             }
-            (Outcome::Allowed, EXPORT_RECORD) => count(S::Exports, &name(), "", "records_copied", first),
+            (Outcome::Allowed, EXPORT_RECORD) => {
+                // One call copies many records, and names each once for every version.
+                let mut counted = BTreeSet::new();
+                let records = things.filter(|(_, thing, _)| counted.insert(&thing.resource));
+                records.for_each(|(it, ..)| count(S::Exports, &name(), "", "records_copied", it));
+            }
             (Outcome::Allowed, EXPORT_LOG) => count(S::Exports, &name(), "", "log_exports", first),
             // The rest was done even if its answer was withheld.
             (_, SEGMENT_ARCHIVED) => count(S::Exports, "", "", "archive_files", first),

@@ -161,6 +161,10 @@ fn every_export_and_every_erasure_is_counted_under_its_person() {
         let counted = figures(AccessRecord { action: rpc.name.to_owned(), ..leaf.clone() });
         assert!(matches!(&counted[..], [(subject, _)] if *subject == person), "{}: {counted:?}", rpc.name);
     }
+    let other = AccessedResource::resource("FR-P-0000000000000002").by("read");
+    let touched = vec![read.clone(), read.clone(), other];
+    let copy = AccessRecord { action: "PersonalDataService/ExportRecord".to_owned(), touched, ..leaf.clone() };
+    assert_eq!(figures(copy), vec![(person.clone(), "records_copied".to_owned()); 2]);
     let erased = AccessedResource { because: vec![format!("{APPROVER_PREFIX}{person}")], ..read.by("erased") };
     let by_the_node = AccessRecord { action: RECORD_ERASED.to_owned(), who: None, touched: vec![erased], ..leaf };
     assert_eq!(figures(by_the_node), [(person, "records_erased".to_owned())]);
