@@ -89,6 +89,12 @@ pub(super) fn status(language: Language, record: &Record) -> Cell {
     }
 }
 
+/// What [`status`] can say of an own record.
+pub(super) fn own_statuses(language: Language) -> [&'static str; 4] {
+    let words = Words::of(language);
+    [words.draft, words.shared, words.withdrawn, words.recalled]
+}
+
 /// One row for each record. One that was withdrawn or recalled has its number instead of its title.
 pub(super) fn table(context: &RequestContext, caption: &str, records: &[Record]) -> Table {
     let (language, words) = (context.language, Words::of(context.language));

@@ -31,6 +31,7 @@ async fn the_register_comes_in_parts_and_its_filter_reaches_beyond_the_first() {
 
     let first = visitor.get("/evidence").text;
     assert!(first.contains("Film 0<") && first.contains("Film 99<") && !first.contains("The crater"), "{first}");
+    assert!(first.contains("100 in this part") && first.contains(">withdrawn</option>"), "{first}");
     let position = first.split("href=\"/evidence?from=").nth(1).unwrap().split('"').next().unwrap();
     let second = visitor.get(&format!("/evidence?from={position}")).text;
     assert!(second.contains("The crater") && !second.contains("Film 0<"), "{second}");

@@ -15,6 +15,7 @@ texts! { pub(crate) struct Words {
     apply: "Filter", "Filtrer";
     clear: "Clear the filter", "Effacer le filtre";
     total: "{} in total", "{} au total";
+    in_part: "{} in this part", "{} dans cette partie";
     matching: "{} of {} match the filter", "{} sur {} après filtrage";
     range: "{} to {} of {}", "{} à {} sur {}";
     no_match: "Nothing matches the filter. Check the spelling, or use fewer words.", "Aucun résultat pour ce filtre. Vérifiez l’orthographe ou utilisez moins de mots.";
@@ -39,6 +40,8 @@ pub(crate) struct Listing {
     pub(crate) found: usize,
     /// The name of the first column with tags, and each of its tags with the number of its rows.
     pub(crate) tags: Option<(&'static str, BTreeMap<String, usize>)>,
+    /// Whether the list has further rows that were not read, so that no number here is a total.
+    pub(crate) is_part: bool,
     /// The number of rows before this page.
     begin: usize,
     key: &'static str,
@@ -80,6 +83,7 @@ impl Listing {
             total: rows.len(),
             found: 0,
             tags: None,
+            is_part: false,
             begin: 0,
             key,
             path: path.to_owned(),
@@ -96,6 +100,16 @@ impl Listing {
         listing.begin = listing.asked("page").parse::<usize>().unwrap_or_default().min(last_page);
         listing.table.rows = rows.into_iter().skip(listing.begin).take(ROWS).collect();
         listing
+    }
+
+    /// Makes it a part of a longer list. `tags` are all that the rows of that list can have.
+    pub(crate) fn into_part(mut self, tags: &[&str]) -> Self {
+        if let Some((_, offered)) = &mut self.tags {
+            for tag in tags {
+                offered.entry((*tag).to_owned()).or_default();
+            }
+        }
+        Self { is_part: true, ..self }
     }
 
     /// Whether the address filters or sorts the list with this key.
@@ -218,6 +232,8 @@ impl Listing {
         let [found, total] = [self.found, self.total].map(|number| number.to_string());
         if self.is_filtered() {
             fill(self.words.matching, &[&found, &total])
+        } else if self.is_part {
+            fill(self.words.in_part, &[&total])
         } else {
             fill(self.words.total, &[&total])
         }

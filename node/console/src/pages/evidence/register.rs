@@ -88,22 +88,24 @@ pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Proble
     } else {
         received = read_part(context, RECEIVED, &RecordFilter { state: Some(RecordState::Received), ..filter }).await?;
     }
-    let listing = |key, caption, records: &[Record]| {
-        let mut table = related::table(context, caption, records);
+    let listing = |key, caption, part: &Part, statuses: &[&str]| {
+        let mut table = related::table(context, caption, &part.records);
         table.columns.push(words.changed);
-        for (row, record) in table.rows.iter_mut().zip(records) {
+        for (row, record) in table.rows.iter_mut().zip(&part.records) {
             row.push(language.time(record.update_time).into());
             if let Some((name, target)) = row.first_mut().zip(target.as_ref()) {
                 name.to = format!("{}/attach?{ABOUT}={}", name.to, target.link);
             }
         }
-        context.named_listing(key, table)
+        let listing = context.named_listing(key, table);
+        if part.has_others { listing.into_part(statuses) } else { listing }
     };
     let of_partners = target.is_none().then(|| {
         let older = next_part(context, words.older_received, RECEIVED, &received.next);
-        (listing(RECEIVED.key, words.received, &received.records), older)
+        (listing(RECEIVED.key, words.received, &received, &[]), older)
     });
-    let of_ministry = (listing(OWN.key, words.own, &own.records), next_part(context, words.older_own, OWN, &own.next));
+    let older = next_part(context, words.older_own, OWN, &own.next);
+    let of_ministry = (listing(OWN.key, words.own, &own, &related::own_statuses(language)), older);
     let page = Register {
         intro: target.as_ref().map_or(words.intro.to_owned(), |it| fill(words.choose, &[&it.cell.text])),
         new: (context.person.role == Role::Operator && target.is_none()).then_some(words.new),
