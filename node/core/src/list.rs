@@ -38,8 +38,8 @@ mod verdict;
 pub use ballot::{Ballot, BallotState, CastVote, Equivocation, Procedure, ReplacedVote};
 pub use ballot_outcome::{BallotOutcome, MootReason};
 pub use case::{
-    Case, CaseId, Delisting, InvalidCaseId, LaterAnnulment, adopted_proposals, adoption_time, entry_of_ballot,
-    entry_of_proposal, is_ballot_of_annulled, is_proposal_of_annulled,
+    Case, CaseId, CaseIndex, Delisting, InvalidCaseId, LaterAnnulment, adopted_proposals, adoption_time,
+    entry_of_ballot, entry_of_proposal, is_ballot_of_annulled, is_proposal_of_annulled,
 };
 pub use checked::{CheckedCommand, check_for_replay, check_own, check_submission};
 pub use command::{

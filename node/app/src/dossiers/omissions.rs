@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::list::{Case, CaseId};
+use comity_core::list::{CaseId, CaseIndex};
 use comity_core::messages::news::may_precede;
 use comity_core::records::document::LinkTarget;
 use comity_core::sharing::dossier::{Omission, Selection, WhyOmitted};
@@ -139,7 +139,7 @@ impl Dossiers {
 
         let is_earlier = |list_time| !may_precede(requested, list_time);
         let asked = CaseId::Entry(selection.entry.clone());
-        let at_request = self.consensus.read(|list| link_targets(Case::by(list, &asked, is_earlier)));
+        let at_request = self.consensus.read(|list| link_targets(CaseIndex::by(list, &is_earlier).case(&asked)));
         let at_request = at_request.into_iter().filter(|target| related.targets.contains(target)).collect();
 
         let mut scope = Scope { related, at_request, incidents: BTreeMap::new(), requested };

@@ -2,9 +2,10 @@
 //!
 //! Only what came after the upgrade counts: earlier versions had no such tasks, and people have moved on.
 
+use std::cell::LazyCell;
 use std::collections::BTreeSet;
 
-use comity_core::list::{Ballot, Case, CaseId, ListState, Motion, adoption_time};
+use comity_core::list::{Ballot, CaseId, CaseIndex, ListState, Motion, adoption_time};
 use comity_core::messages::news::may_precede;
 use comity_core::messages::task::{TaskKind, Tick};
 use comity_core::records::document::LinkTarget;
@@ -31,7 +32,10 @@ impl TaskServices {
         let mut evidence = self.records.reader.received_evidence(of.person).await?;
         evidence.retain(|(record, _)| record.time() >= since);
         let mut ours: BTreeSet<&LinkTarget> = evidence.iter().flat_map(|(_, links)| links).collect();
-        self.agreed_list.consensus().read(|list| ours.retain(|link| is_own_case(list, link, of)));
+        self.agreed_list.consensus().read(|list| {
+            let index = LazyCell::new(|| CaseIndex::new(list));
+            ours.retain(|link| is_own_case(list, &index, link, of));
+        });
         let on_ours = evidence.iter().filter(|(_, links)| links.iter().any(|link| ours.contains(link)));
         Ok(on_ours.map(|(record, links)| evidence_item(record, links)).collect())
     }
@@ -48,14 +52,14 @@ fn evidence_item(record: &RecordView, links: &[LinkTarget]) -> Item {
 }
 
 /// Whether a link leads to a case that has this member's proposal, or a measure of it that is not over.
-fn is_own_case(list: &ListState, link: &LinkTarget, of: &TaskQuery) -> bool {
+fn is_own_case(list: &ListState, index: &CaseIndex<'_>, link: &LinkTarget, of: &TaskQuery) -> bool {
     let id = match link {
         LinkTarget::Record(id) if id.kind() != RecordKind::Proposal => return false,
         LinkTarget::Record(proposal) if proposal.originator() == of.own => return true,
         LinkTarget::Record(proposal) => CaseId::Proposal(*proposal),
         LinkTarget::Entry(entry) => CaseId::Entry(entry.clone()),
     };
-    let case = Case::of(list, &id);
+    let case = index.case(&id);
     let mut measures = case.entries.iter().filter_map(|id| list.entry(id)).flat_map(|entry| entry.unended());
     case.proposals.iter().any(|proposal| proposal.originator() == of.own)
         || measures.any(|it| it.member == of.own && !it.measure.standing(None, of.now).is_over())

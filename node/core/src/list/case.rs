@@ -1,6 +1,6 @@
 //! Finds the entries, proposals and ballots that belong to one subject.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::fmt;
 use std::str::FromStr;
 
@@ -8,6 +8,7 @@ use crate::list::ballot::{Ballot, BallotState};
 use crate::list::command::{BallotId, Ground, Motion};
 use crate::list::entry::{Entry, EntryStatus};
 use crate::list::entry_id::EntryId;
+use crate::list::mergers::Mergers;
 use crate::list::publication::{DecidedBy, Publication, PublishedEvent};
 use crate::list::state::ListState;
 use crate::records::record::{RecordId, RecordKind};
@@ -61,47 +62,84 @@ pub struct Case<'a> {
     asked: Option<RecordId>,
 }
 
-impl<'a> Case<'a> {
-    pub fn of(list: &'a ListState, id: &CaseId) -> Self {
-        Self::by(list, id, |_| true)
+/// The ballots of the list by entry and by proposal, to work out many cases without reading all ballots for each.
+pub struct CaseIndex<'a> {
+    list: &'a ListState,
+    has_happened: &'a dyn Fn(Timestamp) -> bool,
+    mergers: Mergers,
+    on_entry: HashMap<&'a EntryId, Vec<&'a Ballot>>,
+    on_proposal: HashMap<RecordId, Vec<&'a Ballot>>,
+}
+
+impl<'a> CaseIndex<'a> {
+    pub fn new(list: &'a ListState) -> Self {
+        Self::by(list, &|_| true)
     }
 
-    /// The case by only those mergers and amendments whose list time counts.
-    pub fn by(list: &'a ListState, id: &CaseId, has_happened: impl Fn(Timestamp) -> bool) -> Self {
+    /// Its cases have only those mergers and amendments whose list time counts.
+    pub fn by(list: &'a ListState, has_happened: &'a dyn Fn(Timestamp) -> bool) -> Self {
+        let mut on_entry = HashMap::<_, Vec<_>>::new();
+        let mut on_proposal = HashMap::<_, Vec<_>>::new();
+        for ballot in list.ballots.values() {
+            entries_of_ballot(ballot).for_each(|entry| on_entry.entry(entry).or_default().push(ballot));
+            if let Some(proposal) = ballot.proposal() {
+                on_proposal.entry(proposal).or_default().push(ballot);
+            }
+        }
+        Self { list, has_happened, mergers: list.mergers_by(has_happened), on_entry, on_proposal }
+    }
+
+    pub fn case(&self, id: &CaseId) -> Case<'a> {
         let (entry, asked) = match id {
             CaseId::Entry(entry) => (Some(entry), None),
-            CaseId::Proposal(proposal) => (entry_of_proposal(list, *proposal), Some(*proposal)),
+            CaseId::Proposal(proposal) => (self.entry_of_proposal(*proposal), Some(*proposal)),
             CaseId::Ballot(id) => {
-                let Some(ballot) = list.ballot(id) else { return Self::default() };
+                let Some(ballot) = self.list.ballot(id) else { return Case::default() };
                 let asked = ballot.proposal();
-                let entry = entry_of_ballot(ballot).or_else(|| entry_of_proposal(list, asked?));
+                let entry = entry_of_ballot(ballot).or_else(|| self.entry_of_proposal(asked?));
                 if entry.is_none() && asked.is_none() {
-                    return Self { ballots: vec![ballot], ..Self::default() };
+                    return Case { ballots: vec![ballot], ..Case::default() };
                 }
                 (entry, asked)
             }
         };
         // Records can link to a number that no entry has yet.
-        let entries = list.mergers_by(&has_happened).joined_with(entry);
-        let counts = |ballot: &&Ballot| matches!(ballot.motion, Motion::List { .. }) || has_happened(ballot.tabled_at);
-        let is_on_entries = |ballot: &&Ballot| entries_of_ballot(ballot).any(|id| entries.contains(id));
-        let on_entries = list.ballots().filter(counts).filter(is_on_entries);
-        let mut tabled: BTreeSet<RecordId> = on_entries.filter_map(Ballot::proposal).collect();
-        // A failed amendment that the members have then adopted for another entry is about that one's subject.
-        let (here, elsewhere): (Vec<_>, Vec<_>) = list.ballots().filter(is_adopted).partition(is_on_entries);
-        let strangers = &proposals_of(&elsewhere) - &proposals_of(&here);
-        tabled.retain(|proposal| !strangers.contains(proposal));
+        let entries = self.mergers.joined_with(entry);
+        let counts =
+            |ballot: &&Ballot| matches!(ballot.motion, Motion::List { .. }) || (self.has_happened)(ballot.tabled_at);
+        let on_entries = entries.iter().filter_map(|id| self.on_entry.get(id)).flatten().copied();
+        let mut ballots: Vec<&Ballot> = on_entries.filter(counts).collect();
+        let mut tabled = proposals_of(&ballots);
+        tabled.retain(|proposal| !self.is_adopted_only_elsewhere(*proposal, &entries));
         // A proposal can have failed before it was adopted, and it can have been tabled for another entry, too.
-        let belongs = |ballot: &&Ballot| {
-            let is_attempt =
-                ballot.proposal().is_some_and(|id| tabled.contains(&id)) && entry_of_ballot(ballot).is_none();
-            is_on_entries(ballot) || is_attempt || (asked.is_some() && ballot.proposal() == asked)
-        };
-        let mut ballots: Vec<&Ballot> = list.ballots().filter(counts).filter(belongs).collect();
+        let attempts = tabled.iter().flat_map(|id| self.ballots_on(*id)).filter(|it| entry_of_ballot(it).is_none());
+        ballots.extend(attempts.chain(asked.into_iter().flat_map(|id| self.ballots_on(id))).filter(counts));
         ballots.sort_unstable_by_key(|ballot| ballot.number);
+        ballots.dedup_by_key(|ballot| ballot.id);
         let mut proposals = proposals_of(&ballots);
         proposals.retain(|proposal| tabled.contains(proposal) || Some(*proposal) == asked);
-        Self { entry: entry.and_then(|id| list.entry(id)), entries, proposals, ballots, asked }
+        Case { entry: entry.and_then(|id| self.list.entry(id)), entries, proposals, ballots, asked }
+    }
+
+    fn ballots_on(&self, proposal: RecordId) -> impl Iterator<Item = &'a Ballot> {
+        self.on_proposal.get(&proposal).into_iter().flatten().copied()
+    }
+
+    fn entry_of_proposal(&self, proposal: RecordId) -> Option<&'a EntryId> {
+        entry_of_latest(self.list, proposal, self.ballots_on(proposal))
+    }
+
+    /// A failed amendment that the members have then adopted for another entry is about that one's subject.
+    fn is_adopted_only_elsewhere(&self, proposal: RecordId, entries: &BTreeSet<EntryId>) -> bool {
+        let mut adopted = self.ballots_on(proposal).filter(is_adopted).peekable();
+        adopted.peek().is_some() && !adopted.flat_map(entries_of_ballot).any(|id| entries.contains(id))
+    }
+}
+
+impl<'a> Case<'a> {
+    /// It looks at every ballot, so a caller with many ids keeps a [`CaseIndex`].
+    pub fn of(list: &'a ListState, id: &CaseId) -> Self {
+        CaseIndex::new(list).case(id)
     }
 
     /// The ballots without those that are only about other entries of the case.
@@ -216,7 +254,15 @@ fn entries_of_ballot(ballot: &Ballot) -> impl Iterator<Item = &EntryId> {
 
 /// The entry that a proposal has created, or was tabled to amend.
 pub fn entry_of_proposal(list: &ListState, proposal: RecordId) -> Option<&EntryId> {
-    let ballots = list.ballots.values().filter(|ballot| ballot.proposal() == Some(proposal));
+    entry_of_latest(list, proposal, list.ballots.values().filter(|ballot| ballot.proposal() == Some(proposal)))
+}
+
+/// `ballots` are all those on the proposal.
+fn entry_of_latest<'a>(
+    list: &'a ListState,
+    proposal: RecordId,
+    ballots: impl Iterator<Item = &'a Ballot>,
+) -> Option<&'a EntryId> {
     let latest = list.ballot_of(proposal).or_else(|| ballots.max_by_key(|ballot| ballot.number));
     entry_of_ballot(latest?)
 }

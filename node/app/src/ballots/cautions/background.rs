@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use comity_core::approvals::action::CommandAction;
 use comity_core::approvals::approval::CautionCode;
 use comity_core::approvals::background::{BackgroundKind, case_of_command, last_decision};
-use comity_core::list::{Case, CaseId, ListState};
+use comity_core::list::{CaseId, CaseIndex, ListState};
 use comity_core::records::conversation::MessageRole;
 use comity_core::records::document::{LinkTarget, Stance, Title};
 use comity_core::{Marking, MemberId, RecordId, RecordKind, SpiffeId, Timestamp, VersionId};
@@ -91,10 +91,11 @@ impl BallotCautions {
     /// The store cannot be read.
     #[boxed]
     pub async fn backgrounds(&self, reader: &SpiffeId, decisions: &[Vec<CaseId>]) -> Result<Vec<Background>, AppError> {
-        let mut cases = Vec::with_capacity(decisions.len());
-        for ids in self.with_amended_entries(reader, decisions).await? {
-            cases.push(self.consensus.read(|list| DecidedCase::of(list, &ids, self.members.member())));
-        }
+        let decisions = self.with_amended_entries(reader, decisions).await?;
+        let cases: Vec<DecidedCase> = self.consensus.read(|list| {
+            let index = CaseIndex::new(list);
+            decisions.iter().map(|ids| DecidedCase::of(list, &index, ids, self.members.member())).collect()
+        });
         let targets: BTreeSet<LinkTarget> = cases.iter().flat_map(|case| case.targets.iter().cloned()).collect();
         if targets.is_empty() {
             return Ok(vec![Background::default(); cases.len()]);
@@ -102,10 +103,15 @@ impl BallotCautions {
         let evidence = self.record_reader.evidence_on(reader, &targets).await?;
         let conversations = self.known_conversations(reader, &targets).await?;
         let requests = self.kinds_of_requests(reader, &conversations).await?;
+        let mut evidence_by_link = BTreeMap::<&LinkTarget, Vec<&RecordView>>::new();
+        for (record, links) in &evidence {
+            links.iter().for_each(|link| evidence_by_link.entry(link).or_default().push(record));
+        }
 
         let background = |case: &DecidedCase| {
-            let on_case = evidence.iter().filter(|(_, links)| links.iter().any(|link| case.targets.contains(link)));
-            let mut items: Vec<_> = on_case.map(|(record, _)| item(record, case.kind_of_evidence(record))).collect();
+            let on_case = case.targets.iter().filter_map(|target| evidence_by_link.get(target)).flatten();
+            let on_case: BTreeMap<RecordId, &RecordView> = on_case.map(|record| (record.id(), *record)).collect();
+            let mut items: Vec<_> = on_case.values().map(|it| item(it, case.kind_of_evidence(it))).collect();
             for (proposal, conversation) in case.proposals().filter_map(|id| conversations.get_key_value(&id)) {
                 let doubts = if case.untabled.contains(proposal) { doubts(conversation) } else { BTreeMap::new() };
                 for record in &conversation.records {
@@ -189,10 +195,10 @@ impl BallotCautions {
 }
 
 impl DecidedCase {
-    fn of(list: &ListState, ids: &[CaseId], own: MemberId) -> Self {
+    fn of(list: &ListState, index: &CaseIndex<'_>, ids: &[CaseId], own: MemberId) -> Self {
         let mut decided = Self { targets: BTreeSet::new(), last_decision: None, untabled: BTreeSet::new() };
         for id in ids {
-            let case = Case::of(list, id);
+            let case = index.case(id);
             decided.last_decision = decided.last_decision.max(last_decision(list, &case, own));
             decided.targets.extend(link_targets(case));
             // The list has a proposal only once it is tabled.

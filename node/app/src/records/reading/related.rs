@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::list::{Case, CaseId};
+use comity_core::list::{Case, CaseId, CaseIndex};
 use comity_core::records::document::{LinkTarget, ReadBody};
 use comity_core::records::proposal::IncidentMention;
 use comity_core::subjects::attack;
@@ -201,9 +201,10 @@ impl RecordReader {
         of: &[CaseId],
     ) -> Result<BTreeSet<String>, AppError> {
         let mut ids = of.to_vec();
-        for id in of {
-            self.consensus.read(|list| ids.extend(Case::of(list, id).ids()));
-        }
+        self.consensus.read(|list| {
+            let index = CaseIndex::new(list);
+            of.iter().for_each(|id| ids.extend(index.case(id).ids()));
+        });
         let named: BTreeSet<String> = ids.iter().map(CaseId::to_string).collect();
         for (draft, Amends { entry }) in self.notes.all_notes().await? {
             ids.extend(draft.parse::<CaseId>().ok().filter(|_| named.contains(&entry.to_string())));

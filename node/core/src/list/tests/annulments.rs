@@ -171,7 +171,8 @@ fn a_later_merger_or_amendment_is_no_origin_of_the_entry_as_it_was() {
     history.decide(de(), Motion::Merge { entry: other, into: entry.clone() });
     history.decide(fr(), Motion::Amend { entry: entry.clone(), proposal: proposal_id(fr(), 900) });
     assert_eq!(crate::list::Case::of(&history.state, &id).proposals.len(), 3);
-    assert_eq!(Vec::from_iter(crate::list::Case::by(&history.state, &id, |at| at <= then).ids()), before);
+    let is_earlier = |at| at <= then;
+    assert_eq!(Vec::from_iter(crate::list::CaseIndex::by(&history.state, &is_earlier).case(&id).ids()), before);
 }
 
 #[test]
