@@ -1,4 +1,4 @@
-# Alert rules for Prometheus, whose job for the node must be named comity: see docs/monitoring.md.
+# Alert rules for Prometheus, whose job for the node must be named comity: see docs/how-to/monitor-node.md.
 # After any alert, run `comity-node doctor` on the node's machine.
 groups:
   - name: comity

@@ -1,4 +1,4 @@
-"""The files of a published list of comity, rebuilt from what its proof proves, to the byte. Written from docs/published-files.md."""
+"""The files of a published list of comity, rebuilt from what its proof proves, to the byte. Written from docs/spec/published-files.md."""
 
 import hashlib
 import json

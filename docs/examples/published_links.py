@@ -1,4 +1,4 @@
-"""The edges of a published list of comity, from edition 7 on. Written from "Edges" in docs/published-files.md."""
+"""The edges of a published list of comity, from edition 7 on. Written from "Edges" in docs/spec/published-files.md."""
 
 import hashlib
 import re

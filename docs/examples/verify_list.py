@@ -1,4 +1,4 @@
-"""Verifies a published list of comity from the genesis alone. Written from docs/proof.md; uses nothing of comity's.
+"""Verifies a published list of comity from the genesis alone. Written from docs/spec/proof.md; uses nothing of comity's.
 
     python3 verify_list.py FOLDER genesis.json [SIZE:ROOT]
 
@@ -216,7 +216,7 @@ class KnownVoters:
         """Returns how many of them cosigned, if they are enough."""
         found, needed = len(self.with_own_keys & cosigners.keys()), max(len(self.voters) // 3 + 1, min(len(self.voters), 2))
         advice = "ask a second member for its digest, and give that as SIZE:ROOT"
-        need(found >= needed, f"{found} of the {len(self.voters)} known voters cosigned {what}, {needed} are needed: {advice}")
+        need(found >= needed, f"{found} of the {len(self.voters)} trusted members countersigned {what}, {needed} are needed: {advice}")
         return found
 
 
@@ -577,12 +577,12 @@ def withhold(annulments: dict, leaves: list[bytes], roster: Roster, agreed: List
     log = leaves + later_leaves
     need((len(log), tree_hash(log)) == (size, root), "the later leaves are not those of their checkpoint")
     times, needed = cosigned_times(text, signatures, roster), len(roster.voting()) // 2 + 1
-    need(len(times) >= needed, f"{len(times)} members cosigned the annulments, {needed} are needed")
+    need(len(times) >= needed, f"{len(times)} members countersigned the annulments, {needed} are needed")
     for voters in known:
         voters.check(times, "the annulments")
     remaining = iter(later_leaves)
     in_order = all(leaf_hash(publication["leaf"].encode()) in remaining for publication in annulments["publications"])
-    need(in_order, "an annulment is not in the log that the members cosigned")
+    need(in_order, "an annulment is not in the log that the members countersigned")
     later = copy.deepcopy(agreed)
     follow(annulments["publications"], copy.deepcopy(roster), later, federation, known=[])
     annulled = [entry for entry in agreed.entries if later.is_annulled(entry) and not agreed.is_annulled(entry)]
@@ -640,8 +640,8 @@ def prove(proof, genesis_file, compared=None, start=None):
     voters = roster.voting()
     needed = (len(voters) + max(len(voters) - 1, 0) // 3 + 2) // 2
     times = cosigned_times(text, signatures, roster)
-    need(len(times) >= needed, f"{len(times)} members cosigned this position, {needed} are needed")
-    cosigned = " and ".join(f"{it.check(times, 'the list')} of the {len(it.voters)} known voters" for it in known) + " cosigned it"
+    need(len(times) >= needed, f"{len(times)} members countersigned this version, {needed} are needed")
+    cosigned = " and ".join(f"{it.check(times, 'the list')} of the {len(it.voters)} trusted members" for it in known) + " countersigned it"
     contacts = [(member, roster.rows[member]["contact"]) for member in sorted(voters) if "contact" in roster.rows[member]]
     return published_files.Proven(genesis, federation, size, root.hex(), agreed, history, max(times.values()), contacts), cosigned
 
@@ -664,7 +664,7 @@ def main():
         sys.exit(f"NOT PROVEN: a field is missing or of another form: {problem!r}")
     print(f"PROVEN: {proven.genesis['name']}, {proven.size} publications, {len(proven.listed())} entries, {files} files")
     print(f"{cosigned}. Its digest is {proven.size}:{proven.root}")
-    print("Its age was not checked: index.json says when it was cosigned, and a mirror may hold back a newer list.")
+    print("Its age was not checked: index.json says when it was countersigned, and a mirror may hold back a newer list.")
     if proven.withheld():
         print(f"Annulled and withheld, not yet agreed: {', '.join(proven.withheld())}")
     if (folder / "pages.sha256").exists():

@@ -10,28 +10,34 @@ pub fn checkout() -> PathBuf {
     folder
 }
 
-/// The pages in a folder of the checkout, sorted by name.
-pub fn pages_in(folder: impl AsRef<Path>) -> io::Result<Vec<PathBuf>> {
-    let mut pages = Vec::new();
+/// The files in a folder of the checkout and below it, sorted by path.
+pub fn files_below(folder: impl AsRef<Path>) -> io::Result<Vec<PathBuf>> {
+    let mut files = Vec::new();
     for entry in fs::read_dir(checkout().join(folder))? {
         let path = entry?.path();
-        if path.extension().is_some_and(|extension| extension == "md") {
-            pages.push(path);
+        if !path.is_dir() {
+            files.push(path);
+        } else if !path.ends_with("target") && !path.ends_with("node_modules") {
+            files.extend(files_below(path)?);
         }
     }
-    pages.sort();
-    Ok(pages)
+    files.sort();
+    Ok(files)
+}
+
+/// The pages in a folder of the checkout and below it, sorted by path.
+pub fn pages_below(folder: impl AsRef<Path>) -> io::Result<Vec<PathBuf>> {
+    let mut files = files_below(folder)?;
+    files.retain(|path| path.extension().is_some_and(|extension| extension == "md"));
+    Ok(files)
 }
 
 /// All pages, also those whose commands no test runs.
 pub fn all_pages() -> io::Result<Vec<PathBuf>> {
     let single = ["README.md", "CONTRIBUTING.md", "deploy/README.md", "tests/README.md"];
     let mut pages = Vec::from(single.map(|page| checkout().join(page)));
-    for folder in ["docs", "docs/recovery", "node"] {
-        pages.extend(pages_in(folder)?);
-    }
-    for with_design_notes in ["app", "bin", "client", "consensus", "store"] {
-        pages.extend(pages_in(Path::new("node").join(with_design_notes))?);
+    for folder in ["docs", "node"] {
+        pages.extend(pages_below(folder)?);
     }
     Ok(pages)
 }

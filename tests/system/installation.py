@@ -7,7 +7,7 @@ from machine import check, host, wait_until
 from page import commands
 from reader import BACKUP, Reader
 
-INSTALL, CONTAINER, DECLARE = "docs/install.md", "docs/container.md", "docs/recovery/declare-loss.md"
+INSTALL, CONTAINER, DECLARE = "docs/guides/administrator.md", "docs/how-to/run-in-container.md", "docs/how-to/recovery/declare-loss.md"
 FOUNDERS = ["fr", "de", "ca"]
 NODE_FOLDERS = "/etc/comity /var/lib/comity /var/backups/comity"
 
@@ -31,11 +31,11 @@ def test(machines, step):
     back_up(reader)
 
     step("recover from the loss of the store")
-    reader.follow("docs/recovery/national-db.md", "Restore the store")
+    reader.follow("docs/how-to/recovery/national-db.md", "Restore the database")
     declare_loss(reader, draft)
     step("recover from the loss of the machine")
     new_machine(reader, "fr")
-    reader.follow("docs/recovery/machine.md", "Restore the backup")
+    reader.follow("docs/how-to/recovery/machine.md", "Restore the backup")
     declare_loss(reader, draft)
     sign_in(reader)
     back_up(reader)
@@ -59,8 +59,8 @@ def new_machine(reader, member):
 def found(reader):
     for member in FOUNDERS:
         new_machine(reader, member)
-    typed = commands(INSTALL, "Found a federation")
-    as_root = commands(INSTALL, "Install the package") + typed + commands(INSTALL, "Sign in")
+    typed = commands(INSTALL, "Found a coalition")
+    as_root = commands(INSTALL, "Install the package") + typed + commands(INSTALL, "Let people sign in")
     check(len(as_root) <= 6, "it takes more than six commands until a lawyer can sign in")
     for command in typed:
         for member in [None] if command.text.startswith("comity member genesis") else FOUNDERS:
@@ -78,7 +78,7 @@ def found(reader):
 def sign_in(reader):
     """The lawyer's browser has only what the administrator hands over."""
     fr = reader.machines["fr"]
-    password = reader.follow(INSTALL, "Sign in")
+    password = reader.follow(INSTALL, "Let people sign in")
     words = ["nsenter", "-t", fr.pid, "-n", "curl", "--silent", "--show-error", "--fail", "--noproxy", "*"]
     words += ["--resolve", "comity.fr.example:8443:127.0.0.1", "--cacert", fr.outside("/media/usb/console-ca.pem")]
     words += ["--cert-type", "P12", "--cert", fr.outside("/media/usb/operator-desk-1.p12"), "--pass", password]
@@ -90,7 +90,7 @@ def share(reader):
     policies = json.loads(reader.person("fr", "policy", "comity -o json policy list"))["policies"]
     check(not policies, f"the setup has installed policies: {policies}")
     # Its last command is repeated until Germany has the record.
-    reader.follow(INSTALL, "Share a first record")
+    reader.follow("docs/how-to/test-first-share.md", "Steps")
 
 
 def daily_import(reader):
@@ -100,7 +100,7 @@ def daily_import(reader):
     fr.run(f"""mkdir /srv/comity-lists && cd /srv/comity-lists && echo 'un-xml un.xml' >lists.txt
         echo '<CONSOLIDATED_LIST><INDIVIDUALS>{person}</INDIVIDUALS><ENTITIES/></CONSOLIDATED_LIST>' >un.xml""")
     # In one shell, because the first command changes its folder.
-    fr.run("\n".join(command.text for command in commands("docs/daily-import.md", "Switch the timer on")))
+    fr.run("\n".join(command.text for command in commands("docs/how-to/import-daily.md", "Switch the timer on")))
 
     def job():
         findings = json.loads(fr.attempt("comity-node doctor --json").stdout)["findings"]
@@ -117,7 +117,7 @@ def daily_import(reader):
 def join(reader):
     new_machine(reader, "jp")
     reader.person("fr", "admin", "comity member invite -O /media/usb/invite.json")
-    reader.follow(INSTALL, "Join a federation")
+    reader.follow(INSTALL, "Join a coalition")
     admit(reader, "JP", "/media/usb/jp.json", ["fr", "de"])
     check_serves(reader, "jp")
 
@@ -152,7 +152,7 @@ def renew(reader):
         return re.search(r"valid until (\S+)", fr.run("comity-node status"))[1]
 
     before = (valid_until(), fr.node_pid())
-    for command in commands("docs/certificates.md", "Renew the installed node"):
+    for command in commands(INSTALL, "Renew certificates"):
         reader.type(command)
         # Nothing is due yet.
         fr.run(f"{command.text} --all")
@@ -166,7 +166,7 @@ def back_up(reader):
     fr = reader.machines["fr"]
     # What the timer starts. This also waits for the backup that the setup began.
     fr.run("systemctl start comity-backup.service && comity-node backup verify --keys /media/safe")
-    reader.follow("docs/backup.md", "On an installed node")
+    reader.follow(INSTALL, "Copy and rehearse a backup")
     reader.values[BACKUP] = fr.run("cd /var/backups/comity; cp *.age /media/backup/; ls *.age | tail -n 1")
     check_serves(reader, "fr")
     wait_until("the doctor to find no fault", lambda: fr.run("comity-node doctor"))

@@ -20,7 +20,8 @@ class Command:
 
 def commands(page, heading, text=None):
     """The commands under a heading, up to the next heading of any level."""
-    lines = iter((text or (CHECKOUT / page).read_text()).splitlines())
+    # The blocks of a numbered step are indented by three spaces.
+    lines = (line.removeprefix("   ") for line in (text or (CHECKOUT / page).read_text()).splitlines())
     found, is_inside, is_block = [], False, False
     for line in lines:
         if line.startswith("```"):

@@ -49,6 +49,6 @@ class Reader:
         return self.person(member, "approver", f"comity approve yes {self.values[APPROVAL]}", with_stderr=True)
 
     def _note(self, printed):
-        for example, pattern in [(FEDERATION, r"federation +([0-9a-f]{32})"), (APPROVAL, r"\b(A-[0-9A-Z]{8})\b"), (PROPOSAL, r"(FR-P-\w{16})")]:
+        for example, pattern in [(FEDERATION, r"(?:coalition|federation) +([0-9a-f]{32})"), (APPROVAL, r"\b(A-[0-9A-Z]{8})\b"), (PROPOSAL, r"(FR-P-\w{16})")]:
             if found := re.search(pattern, printed):
                 self.values[example] = found[1]

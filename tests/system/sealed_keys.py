@@ -6,7 +6,7 @@ from installation import check_serves, declare_loss, found, new_machine
 from machine import check, wait_until
 from reader import BACKUP, Reader
 
-PAGE = "docs/sealed-keys.md"
+SEAL, HSM = "docs/how-to/seal-keys.md", "docs/how-to/use-hsm.md"
 SEALED_STORE_KEY = "systemd-creds decrypt --name key_store.key.cred /etc/comity/sealed/store.key.cred -"
 
 
@@ -20,7 +20,7 @@ def test(machines, step):
 
     step("seal the keys")
     old_key = fr.run("tail -n 1 /var/lib/comity/keys/store.key")
-    reader.follow(PAGE, "Seal the keys")
+    reader.follow(SEAL, "Steps")
     check(old_key not in fr.run(SEALED_STORE_KEY), "the store has its old key")
     check_sealed(reader, draft)
     refused = reader.person("fr", "admin", "! comity node rotate-store-key", with_stderr=True)
@@ -37,9 +37,9 @@ def test(machines, step):
     fr.run("comity-node seal")
 
     step("move the decision key into a token")
-    reader.follow(PAGE, "Prepare the token")
+    reader.follow(HSM, "Prepare the token")
     wait_until("the node", lambda: reader.person("fr", "operator", "comity list status"))
-    reader.follow(PAGE, "Move the key into it")
+    reader.follow(HSM, "Move the key into it")
     fr.run("systemctl restart comity-node")
     check_sealed(reader, draft)
     table(reader)
@@ -48,11 +48,11 @@ def test(machines, step):
     reader.values[BACKUP] = fr.run("cd /var/backups/comity; cp *.age /media/backup/; ls *.age | tail -n 1")
     fr.run("tar -C /var/lib/softhsm/tokens -cf /media/usb/token.tar .")
     new_machine(reader, "fr")
-    reader.follow("docs/recovery/machine.md", "Restore the backup")
+    reader.follow("docs/how-to/recovery/machine.md", "Restore the backup")
     declare_loss(reader, draft)
     fr = machines["fr"]
     check("cannot sign" in fr.run("comity-node status"), "nothing says that the token is missing")
-    reader.follow(PAGE, "Prepare the token")
+    reader.follow(HSM, "Prepare the token")
     # A node that looks for its key writes into the token's folder, which then cannot be removed.
     fr.run("systemctl stop comity-node")
     fr.run("cd /var/lib/softhsm/tokens && rm -r ./* && tar -xf /media/usb/token.tar")

@@ -24,7 +24,7 @@ def test(machines, step):
         wait_until("the draft and the list", lambda: reader.person("fr", "operator", f"comity proposal show {draft} && comity list status"))
 
     def typed(heading, machine=fr):
-        return "\n".join(machine.run(command.text, with_stderr=True) for command in commands("docs/package.md", heading))
+        return "\n".join(machine.run(command.text, with_stderr=True) for command in commands("docs/how-to/manage-package.md", heading))
 
     step("from the last release's package")
     de = machines["de"]

@@ -60,7 +60,7 @@ function receive(message) {
 function giveUp(problem, advice) {
   reset();
   const again = button("Check the files above again", check, "plain");
-  part("verdicts").append(notChecked(problem, `Nothing is proven, and nobody is cleared. ${advice}`), again);
+  part("verdicts").append(notChecked(problem, `Nothing is verified, and nobody is cleared. ${advice}`), again);
   again.focus();
 }
 

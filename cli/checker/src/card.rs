@@ -94,19 +94,19 @@ fn as_lines(texts: &[String]) -> Vec<String> {
 pub(crate) fn advice_text(advice: &Advice) -> String {
     match advice {
         Advice::Plain(words) => (*words).to_owned(),
-        Advice::AskForStartingPoint => "ask a member for a starting point, and add it".to_owned(),
+        Advice::AskForStartingPoint => "ask a member for a trusted checkpoint, and add it".to_owned(),
         Advice::Compare => COMPARE.to_owned(),
         Advice::CompareOrForget | Advice::ForgetAfter(_) => {
             format!("{COMPARE}. If that member's own list is refused, too, stop using your memory file")
         }
         Advice::FetchFromAnotherMember => "fetch proof.json from another member".to_owned(),
         Advice::FetchTodaysList => "fetch proof.json again from a member. If a second member says that this one is \
-            today's, your memory file or starting point is wrong"
+            today's, your memory file or trusted checkpoint is wrong"
             .to_owned(),
         Advice::FetchOrAcceptAge | Advice::FetchOrIgnorePages => {
             "fetch proof.json again, from a second member if it stays so".to_owned()
         }
-        Advice::RenewStartingPoint => format!("{COMPARE}. If it is the same, ask for a new starting point"),
+        Advice::RenewStartingPoint => format!("{COMPARE}. If it is the same, ask for a new trusted checkpoint"),
         Advice::AddTodaysList => "add proof.json of today's published list".to_owned(),
         Advice::TakeFolder(folder) => format!("add the dossier's own folder instead: {}", folder.display()),
     }

@@ -36,7 +36,7 @@ pub(crate) fn read(bytes: &[u8], genesis: &Genesis) -> Result<Memory, &'static s
     let file = file.filter(|file| file.format == FORMAT && !file.positions.is_empty());
     let file = file.ok_or("it is damaged, or of a newer checker")?;
     if file.federation != genesis.federation() {
-        return Err("it was saved with another genesis, so make sure that this genesis is the true one");
+        return Err("it was saved with another founding file, so make sure that this founding file is the true one");
     }
     let positions = file.positions.into_iter().map(|(digest, leaves)| (digest, leaves.into())).collect();
     Ok(Memory { positions, withheld: file.withheld })

@@ -46,7 +46,7 @@ impl Trust {
         compared: &str,
     ) -> Result<Self, Card> {
         let genesis = Genesis::from_bytes(&text(genesis)?)
-            .map_err(|problems| invalid(genesis, &format!("it is no valid genesis: {problems}")))?;
+            .map_err(|problems| invalid(genesis, &format!("it is no valid founding file: {problems}")))?;
         let compared: Result<Vec<_>, _> = compared.split_whitespace().map(str::parse).collect();
         let compared = compared.map_err(|error| Card::not_checked(format!("the compared digest: {error}")))?;
         let mut known = KnownVoterRule::compared(compared);

@@ -120,8 +120,10 @@ impl Role {
 
     pub(crate) fn in_words(&self) -> String {
         match self {
-            Self::Genesis => "The genesis. Every proof rests on it, so it must come from a member".to_owned(),
-            Self::StartingPoint => "A starting point. It must come with the genesis, and not with the list".to_owned(),
+            Self::Genesis => "The founding file. Every proof rests on it, so it must come from a member".to_owned(),
+            Self::StartingPoint => {
+                "A trusted checkpoint. It must come with the founding file, and not with the list".to_owned()
+            }
             Self::Memory => "Your memory of verified lists. Use only one that you saved yourself".to_owned(),
             Self::Proof => "The agreed list, with its proof".to_owned(),
             Self::PublishedFolder => format!("A published list. Only its {PROOF} is read"),

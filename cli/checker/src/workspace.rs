@@ -155,9 +155,9 @@ impl Desk {
         } else if files.all(&[Role::Map]).len() > 1 {
             Some("There are several maps. Remove all but one.")
         } else if desk.agreed.is_none() && !files.all(AGREED).is_empty() {
-            Some("Nobody is screened against a list that is not proven as today's.")
+            Some("Nobody is screened against a list that is not verified as today's.")
         } else if desk.agreed.is_none() && desk.official.is_empty() {
-            Some("Add a list first: proof.json with the genesis, or an official list.")
+            Some("Add a list first: proof.json with the founding file, or an official list.")
         } else {
             None
         };
@@ -171,7 +171,7 @@ impl Desk {
             return Ok(());
         }
         let no_genesis =
-            || Card::not_checked("add the genesis that a member gave you. One inside a folder is never used");
+            || Card::not_checked("add the founding file that a member gave you. One inside a folder is never used");
         let genesis = files.only(&[Role::Genesis])?.ok_or_else(no_genesis)?;
         let mut trust =
             Trust::read(genesis, files.only(&[Role::StartingPoint])?, files.only(&[Role::Memory])?, compared)?;

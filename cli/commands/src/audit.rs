@@ -101,8 +101,9 @@ pub(crate) enum AuditCommand {
     },
     /// Find unusual accesses: first-time readers, reads out of hours, runs of denials, mass export, reads after a policy change
     ///
-    /// Each finding names the rule that fired, the numbers, and the leaves that show it. The thresholds can be set in a file; a finding is not
-    /// an accusation. Covers the last thirty days, unless --since is given. Earlier accesses are read too, to know who had access before.
+    /// Each finding names the rule that fired, the numbers, and the log entries that show it. The thresholds can be set
+    /// in a file; a finding is not an accusation. Covers the last thirty days, unless --since is given. Earlier
+    /// accesses are read too, to know who had access before.
     #[command(
         after_long_help = "Examples:\n  comity audit anomalies\n  comity audit anomalies --example > thresholds.toml\n  comity audit anomalies --since 7d --rules thresholds.toml -o json"
     )]
@@ -118,8 +119,8 @@ pub(crate) enum AuditCommand {
     },
     /// Prove the log and report on a period: releases, dossiers, recalls, refusals, changes, losses and anomalies
     ///
-    /// Every figure is counted from leaves that are verified here. Without a period, it begins where the last sign-off
-    /// ends. Exit code 8 if the log is not proven.
+    /// Every figure is counted from log entries that are verified here. Without a period, it begins where the last
+    /// sign-off ends. Exit code 8 if the log is not verified.
     #[command(after_long_help = "Examples:\n  comity audit report --period 'Q4 2026'\n  \
         comity audit report --until 'Q4 2026' -O q4.json")]
     Report(report::Options),
@@ -134,12 +135,12 @@ pub(crate) enum AuditCommand {
     },
     /// Prove that the access log was not edited, shortened or rewritten; a bundle is verified offline
     ///
-    /// With a bundle, no node is called: its leaves, its checkpoint and the checkpoint's signatures are verified with the genesis, or with
-    /// a list that was exported later. Without a bundle, the node's log is read.
+    /// With a bundle, no node is called: its log entries, its checkpoint and the checkpoint's signatures are verified
+    /// with the founding file, or with a list that was exported later. Without a bundle, the node's log is read.
     ///
-    /// Reads every leaf, computes its hash and the root here, and compares with the checkpoint that the node signs. Then
-    /// with older checkpoints: the one remembered from the last time on this machine, and any that you name. So even a
-    /// log that was rewritten and signed again is detected. Exit code 8 if something does not match.
+    /// Reads every log entry, computes its hash and the root here, and compares with the checkpoint that the node
+    /// signs. Then with older checkpoints: the one remembered from the last time on this machine, and any that you
+    /// name. So even a log that was rewritten and signed again is detected. Exit code 8 if something does not match.
     #[command(
         after_long_help = "Examples:\n  comity audit verify\n  comity audit verify --against monday.checkpoint\n  comity audit verify --save today.checkpoint\n  comity audit verify march.bundle --genesis genesis.json\n  comity audit verify march.bundle --list list.json --against february.checkpoint"
     )]
@@ -161,7 +162,7 @@ pub(crate) enum AuditCommand {
     /// Write a part of the access log as a file that can be verified offline
     ///
     /// Anybody can verify the file without a node: with comity audit verify BUNDLE, or with their own program that follows
-    /// docs/access-bundle.md. With --for it has only what was exchanged with one party, without the reasons for each decision, so that
+    /// docs/spec/access-bundle.md. With --for it has only what was exchanged with one party, without the reasons for each decision, so that
     /// the party can get it and compare it with its own log. The file is kept only if it was verified here.
     #[command(
         after_long_help = "Examples:\n  comity audit export --since 30d -O march.bundle\n  comity audit export --against february.checkpoint -O march.bundle\n  comity audit export --for DE -O for-de.bundle"
@@ -172,7 +173,7 @@ pub(crate) enum AuditCommand {
         after_long_help = "Examples:\n  comity audit prove 4711\n  comity audit prove 4711 -O 4711.bundle\n  comity audit verify 4711.bundle --genesis genesis.json"
     )]
     Prove {
-        /// The leaf, as audit log shows it
+        /// The log entry, as audit log shows it
         leaf: u64,
         /// Where to write its bundle
         #[arg(short = 'O', long, value_name = "FILE")]
@@ -206,13 +207,13 @@ pub(crate) enum AuditCommand {
         #[arg(short = 'O', long, value_name = "FILE")]
         out: Option<PathBuf>,
     },
-    /// Show which members cosign the access log, up to which leaf, and whose logs this node cosigns
+    /// Show which members countersign the access log, up to which log entry, and whose logs this node countersigns
     #[command(after_long_help = "Examples:\n  comity audit witnesses")]
     Witnesses,
-    /// Show which leaves are archived, in which files, and whether the files exist
+    /// Show which log entries are archived, in which files, and whether the files exist
     #[command(after_long_help = "Examples:\n  comity audit segments\n  comity audit segments -o json")]
     Segments,
-    /// Show checkpoints of other members' access logs that contradict what this node had cosigned
+    /// Show checkpoints of other members' access logs that contradict what this node had countersigned
     #[command(
         after_long_help = "Examples:\n  comity audit conflicts\n  comity audit conflicts -o json > evidence.json"
     )]

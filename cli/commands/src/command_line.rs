@@ -32,7 +32,7 @@ const FIRST_STEPS: &str = "First steps:
   To set up your member's node, as root on a server with the Debian package:
     comity-node setup";
 
-/// Share cases, agree on sanctions, and screen customers against the proven list
+/// Share cases, agree on sanctions, and screen customers against the verified list
 ///
 /// A ministry drafts a proposal, shares it with the partners it chooses, and tables it for decision. If it is adopted,
 /// it becomes an entry on a list that every member holds and anybody can verify offline. Every action that releases a
@@ -136,7 +136,7 @@ pub(crate) enum TopLevelCommand {
     /// The access log: read it, and prove that nobody changed it
     #[command(subcommand)]
     Audit(audit::AuditCommand),
-    /// The federation's members: founding, joining, keys and people
+    /// The coalition's members: founding, joining, keys and people
     #[command(subcommand)]
     Member(member::MemberCommand),
     /// The status and maintenance of this member's node

@@ -10,10 +10,10 @@ const GROUPS: [(&str, &[&str]); 9] = [
     ("For ministries, and with `verify` for anybody", &["list", "dossier"]),
     ("For everybody in a ministry", &["console", "tasks", "news", "context"]),
     (
-        "For operators: cases and evidence",
+        "For desk officers: cases and evidence",
         &["proposal", "standing", "opinion", "incident", "evidence", "inquiry", "release", "recall", "personal-data"],
     ),
-    ("For operators: decisions and lists", &["ballot", "measure", "delisting", "import", "match", "gaps"]),
+    ("For desk officers: decisions and lists", &["ballot", "measure", "delisting", "import", "match", "gaps"]),
     ("For approvers and policy officers", &["approve", "policy"]),
     ("For auditors", &["audit"]),
     ("For administrators", &["node", "member", "pki", "changes", "completions", "man"]),
@@ -79,7 +79,7 @@ mod tests {
             let rows = String::from_iter(names.iter().map(|name| rows(command.find_subcommand(name).unwrap(), "")));
             format!("\n## {title}\n\n| command | what it does |\n|---|---|\n{rows}")
         });
-        comity_testkit::assert_generated("commands.md", &tables.concat());
+        comity_testkit::assert_generated("reference/commands.md", &tables.concat());
     }
 
     #[test]

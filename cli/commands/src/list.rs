@@ -68,7 +68,7 @@ pub(crate) enum ListCommand {
         #[arg(long, default_value_t = 1_000, value_parser = clap::value_parser!(u32).range(1..=1_000_000), value_name = "N")]
         limit: u32,
     },
-    /// Show the history of an entry: each publication about it, who decided it, and what changed
+    /// Show the history of an entry: each published decision about it, who decided it, and what changed
     #[command(after_long_help = "Examples:\n  comity list history CW-2026-0001")]
     History {
         /// The entry, such as CW-2026-0001
@@ -94,12 +94,12 @@ pub(crate) enum ListCommand {
         after_long_help = "Examples:\n  comity list catalog /var/www/list --url https://example.org/list > /var/www/catalog.json"
     )]
     Catalog(catalog::CatalogOptions),
-    /// Show how much of the list is agreed, and which members have cosigned it
+    /// Show how much of the list is agreed, and which members have countersigned it
     Status,
     /// Compare two versions of the list: entries added, amended, delisted or merged, and measures attached or ended
     ///
     /// Each version is an export file, a size of this node's public log such as @12, or @agreed. A file is first
-    /// verified against the genesis. For @12 and @agreed, your own node's answer is trusted.
+    /// verified against the founding file. For @12 and @agreed, your own node's answer is trusted.
     #[command(
         after_long_help = "Examples:\n  comity list diff january.json july.json --genesis genesis.json\n  comity list diff january.json @agreed\n  comity list diff @0 @agreed -o json\n  comity list diff a.json b.json --genesis genesis.json --exit-code || echo 'they differ'"
     )]
@@ -108,28 +108,28 @@ pub(crate) enum ListCommand {
         a: String,
         /// The newer version: FILE, @N or @agreed
         b: String,
-        /// The genesis that files are verified against [default: that of the context]
+        /// The founding file that files are verified against [default: that of the context]
         #[arg(long, value_name = "FILE")]
         genesis: Option<PathBuf>,
         /// Exit with code 9 if they differ
         #[arg(long)]
         exit_code: bool,
     },
-    /// Follow the public log: show its leaves (publications) from a given number on, and then each new one
+    /// Follow the public log: show its published decisions from a given number on, and then each new one
     ///
-    /// The command continues through restarts of the node and changes of the leader, and shows each leaf exactly once.
-    /// It prints one line for each leaf; with -o json, each line is a JSON document.
+    /// The command continues through restarts of the node and changes of the leader, and shows each log entry exactly
+    /// once. It prints one line for each log entry; with -o json, each line is a JSON document.
     #[command(
         after_long_help = "Examples:\n  comity list watch\n  comity list watch --from 120 --agreed -o json >> feed.jsonl"
     )]
     Watch {
-        /// The number of the first leaf to show
-        #[arg(long, default_value_t = 0, value_name = "LEAF")]
+        /// The number of the first log entry to show
+        #[arg(long, default_value_t = 0, value_name = "NUMBER")]
         from: u64,
-        /// Show a leaf only after enough members have cosigned it
+        /// Show a log entry only after enough members have countersigned it
         #[arg(long)]
         agreed: bool,
-        /// Exit after this many leaves
+        /// Exit after this many log entries
         #[arg(long, value_name = "N")]
         limit: Option<u64>,
         /// Give up when the node has been unreachable for this long
@@ -138,7 +138,7 @@ pub(crate) enum ListCommand {
     },
     /// Table a motion to delist an entry, or up to 1000 on one ground; another person must approve
     ///
-    /// The federation's rule for delistings decides it, except in two cases: if this member proposed the entry, or if
+    /// The coalition's rule for delistings decides it, except in two cases: if this member proposed the entry, or if
     /// another member had a measure on it and all measures have ended. Then it is adopted after a waiting period,
     /// unless all other voting members vote to keep the entry. The request prints how and when its ballot would end.
     ///
@@ -193,10 +193,10 @@ pub(crate) enum ListCommand {
     },
     /// Publish the agreed list as a folder: the public site, and files for programs and spreadsheets, with their proof
     ///
-    /// The node's export is first verified against the genesis, and all files are made from it. If the folder has an
-    /// older list, it is replaced in one step, so readers see either the old folder or the new one. A delta, which is a
-    /// file with the changes, is added. Annulled subjects are also removed from the older deltas. The exit code is 8 if
-    /// the list fails verification.
+    /// The node's export is first verified against the founding file, and all files are made from it. If the folder has
+    /// an older list, it is replaced in one step, so readers see either the old folder or the new one. A delta, which
+    /// is a file with the changes, is added. Annulled subjects are also removed from the older deltas. The exit code is
+    /// 8 if the list fails verification.
     ///
     /// A new folder includes the pages of the public site: open index.html in a browser. A folder that was published
     /// without pages gets them only with --site.
@@ -215,10 +215,10 @@ pub(crate) enum ListCommand {
         #[arg(long, value_name = "ADDRESS", default_value = "127.0.0.1:8080")]
         listen: std::net::SocketAddr,
     },
-    /// Write the current position of the list into a small file, to hand out with the genesis
+    /// Write a trusted checkpoint: the current version of the list in a small file, to hand out with the founding file
     ///
-    /// A new reader who keeps it beside the genesis asks for the cosignatures of today's members, and not only for
-    /// those of the founders.
+    /// A new reader who keeps it beside the founding file asks for the countersignatures of today's members, and not
+    /// only for those of the founders.
     #[command(after_long_help = "Examples:\n  comity list starting-point")]
     StartingPoint(knowledge::StartingPointOptions),
     #[command(flatten)]
@@ -264,21 +264,32 @@ async fn status(session: &mut Session<'_>) -> Result<(), Failure> {
     session.output.show(&view, |style| {
         let mut page = Page::new(style);
         page.heading(&view.name);
-        page.field("federation", view.federation.to_string());
+        page.field("coalition", view.federation.to_string());
         page.field("entries", view.entries.to_string());
-        page.field("publications", format!("{}, of which {} agreed", view.publications, view.agreed_publications));
+        page.field(
+            "decisions",
+            format!("{}, of which {} confirmed for publication", view.publications, view.agreed_publications),
+        );
         page.fields("digest", view.agreed_digest.iter().map(ToString::to_string));
-        page.field("commands", format!("{}, of which {} agreed", view.commands, view.agreed_commands));
-        page.field("cosigned by", format!("{} ({} are needed)", joined(&view.cosigners, ", "), view.cosigners_needed));
+        page.field(
+            "log entries",
+            format!("{}, of which {} confirmed for publication", view.commands, view.agreed_commands),
+        );
+        page.field(
+            "countersigners",
+            format!("{} ({} are needed)", joined(&view.cosigners, ", "), view.cosigners_needed),
+        );
         page.field("missing", joined(&view.cosigners_missing, ", "));
-        page.field("list time", time_argument::local(view.list_time));
+        page.field("confirmed time", time_argument::local(view.list_time));
         page.field("rules version", view.rules_version.to_string());
         page.field("leader", view.leader.as_ref().map_or("none is known", |leader| leader.as_str()));
         crate::node::quorum::add_lines(&mut page, view.quorum.as_ref());
         page.finish()
     })?;
     if view.quorum.as_ref().is_some_and(|quorum| quorum.stalled) {
-        session.output.note("warning: until enough nodes cosign, only annulments reach exports and the published list");
+        session
+            .output
+            .note("warning: until enough nodes countersign, only annulments reach exports and the published list");
         session.output.note("next:  comity node status");
     }
     if view.fork_alarm {

@@ -55,7 +55,7 @@ pub enum FederationError {
     KeyFile(#[from] comity_identity::key_file::KeyFileError),
     #[error(transparent)]
     SigningKey(#[from] SigningKeyError),
-    #[error("genesis: {0}")]
+    #[error("founding file: {0}")]
     Genesis(#[from] comity_core::Violations),
     #[error(transparent)]
     Config(#[from] comity_node::config::ConfigError),

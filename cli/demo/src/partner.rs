@@ -46,7 +46,7 @@ async fn dial(
     to: MemberId,
     address: &str,
 ) -> Result<tonic::transport::Channel, NoAnswer> {
-    let member = genesis.member(to).ok_or("not in the genesis")?;
+    let member = genesis.member(to).ok_or("not in the founding file")?;
     let trust = TrustStore::new(&[anchors(member)?])?;
     let connector = MemberConnector::new(
         credentials,

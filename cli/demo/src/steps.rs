@@ -197,10 +197,12 @@ pub async fn run(federation: &mut Federation, printer: &mut StepPrinter<'_>) -> 
     for member in ["FR", "DE", "CA", "AU"] {
         let operator = people(member, Role::Operator, "desk-1")?;
         runner.until("an agreed entry", &operator, &["list", "show", &entry], is_agreed).await?;
-        printer.say(&format!("{member}: listed, and agreed: enough members cosigned the log that contains it"));
+        printer.say(&format!(
+            "{member}: listed, and confirmed for publication: enough members countersigned the log that contains it"
+        ));
     }
 
-    printer.step("Anybody verifies the list offline, with only the genesis file");
+    printer.step("Anybody verifies the list offline, with only the founding file");
     let export = federation.folder.join("list.json");
     let (export_path, genesis) =
         (export.display().to_string(), federation.folder.join("genesis.json").display().to_string());
@@ -208,13 +210,13 @@ pub async fn run(federation: &mut Federation, printer: &mut StepPrinter<'_>) -> 
     runner.expect(Exit::Ok, &au_operator, &["list", "export", "--commands", "-O", &export_path]).await?;
     printer.say("Australia exported its copy");
     runner.expect(Exit::Ok, &au_operator, &["list", "verify", &export_path, "--genesis", &genesis]).await?;
-    printer.say("verified: signatures, consents, cosignatures, and every command replayed");
+    printer.say("verified: signatures, consents, countersignatures, and every log entry replayed");
 
     printer.step("Each member's auditor verifies its access log");
     for member in ["FR", "DE", "CA", "AU"] {
         let auditor = people(member, Role::Auditor, "audit-1")?;
         runner.expect(Exit::Ok, &auditor, &["audit", "verify"]).await?;
-        printer.say(&format!("{member}: every leaf is under the signed checkpoint"));
+        printer.say(&format!("{member}: every log entry is under the signed checkpoint"));
     }
 
     printer.step("Canada's own administrator edits the log, to hide who asked");

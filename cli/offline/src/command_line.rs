@@ -20,7 +20,7 @@ pub const EXIT_CODES: &str = "Exit codes: 0 ok, 1 error, 2 usage, 3 not found or
 
 /// Screen customers, and verify the agreed list, a dossier or a delivery of evidence
 ///
-/// This is the small program. It needs no node and no network.
+/// This is the command-line tool for banks and courts. It needs no node and no network.
 #[derive(Debug, Parser)]
 #[command(
     name = "comity",
@@ -125,8 +125,8 @@ fn missing_command(arguments: &[OsString], error: &clap::Error) -> Option<String
 
 fn needs_full_program(typed: &str) -> Failure {
     let problem = format!(
-        "`{}` is not in this small program. It has screen, list verify, list forget, dossier verify and intake, and \
-         every other command needs the full program",
+        "`{}` is not in this tool for banks and courts. It has screen, list verify, list forget, dossier verify and \
+         intake, and every other command needs the full program",
         one_line(typed)
     );
     Failure::usage(problem)
@@ -147,7 +147,7 @@ mod tests {
     async fn only_a_command_that_the_full_program_may_have_is_said_to_need_it() {
         for (line, named) in [("comity -o JSON proposal list", "`proposal`"), ("comity list list", "`list list`")] {
             let error = error_of(line).await;
-            assert!(error.contains(&format!("{named} is not in this small program")), "{error}");
+            assert!(error.contains(&format!("{named} is not in this tool for banks and courts")), "{error}");
         }
         for line in ["comity screen customers.csv", "comity -o JSON screen dismis", "comity intake chek"] {
             let error = error_of(line).await;

@@ -13,7 +13,7 @@ use crate::session::Session;
 pub enum DossierCommand {
     /// Check every file of a dossier against its signature, and the entry's proof; needs no node
     ///
-    /// The exit code is 0 if it can be relied on today, 8 if it is not proven, and 9 if its entry has changed or has
+    /// The exit code is 0 if it can be relied on today, 8 if it is not verified, and 9 if its entry has changed or has
     /// left the list. It is 11 if no current list that is later than the dossier confirms it, as without --list.
     #[command(after_long_help = "Examples:\n  comity dossier verify dossier --genesis genesis.json --list list")]
     Verify(verify::VerifyOptions),

@@ -15,10 +15,10 @@ const LOCAL: [&str; 6] = ["intake ", "screen ", "pki ", "demo", "list verify ", 
 const OTHER_CONTEXT: [&str; 2] = ["--context", "with a context"];
 /// The commands after these phrases are for somebody else, who has their own context and files.
 const OTHER_PERSON: [&str; 6] =
-    ["another person", "another member", "another approver", "second member", "whose operator", "they run"];
+    ["another person", "another member", "another approver", "second member", "whose desk officer", "they run"];
 /// So are those after a role that is not the caller's.
 const ROLES: [(&str, Role); 6] = [
-    ("an operator", Role::Operator),
+    ("a desk officer", Role::Operator),
     ("an approver", Role::Approver),
     ("policy officer", Role::Policy),
     ("an auditor", Role::Auditor),
@@ -122,8 +122,8 @@ mod tests {
             ),
             ("next:  as a policy officer: comity policy confirm", "next:  as a policy officer: comity policy confirm"),
             (
-                "next:  as an administrator:  comity member invite, then an operator runs  comity recall lost",
-                "next:  as an administrator:  comity --context fr-2 --config c.toml member invite, then an operator \
+                "next:  as an administrator:  comity member invite, then a desk officer runs  comity recall lost",
+                "next:  as an administrator:  comity --context fr-2 --config c.toml member invite, then a desk officer \
                  runs  comity recall lost",
             ),
             ("2 undecided: comity match review", "2 undecided: comity --context fr-2 --config c.toml match review"),

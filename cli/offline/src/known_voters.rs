@@ -19,7 +19,7 @@ use crate::verdicts::{ensure_reliable, note};
 #[derive(Debug, Clone, Default, Args)]
 pub struct ComparedOption {
     /// A digest, SIZE:ROOT, that a second member gave you through a separate channel. It is needed if too few of the voters that you
-    /// know have cosigned; may be repeated
+    /// know have countersigned; may be repeated
     #[arg(long, value_name = "DIGEST")]
     compared: Vec<ListDigest>,
 }
@@ -33,7 +33,7 @@ pub struct OlderOption {
 
 #[derive(Debug, Clone, Copy, Default, Args)]
 pub struct MaxAgeOption {
-    /// Accept a list that was cosigned up to so many days ago [default: 7]
+    /// Accept a list that was countersigned up to so many days ago [default: 7]
     #[arg(long, value_name = "DAYS")]
     max_age: Option<u32>,
 }
@@ -126,7 +126,8 @@ pub fn remember(session: &mut Session<'_>, genesis: &Genesis, list: &VerifiedLis
 pub fn warn_if_too_few(session: &mut Session<'_>, signers: Option<&KnownSigners>) {
     if let Some(signers) = signers.filter(|signers| !signers.are_enough()) {
         session.output.note(&format!(
-            "warning: {signers}. Whoever knows only the genesis needs a starting point: comity list starting-point"
+            "warning: {signers}. Whoever knows only the founding file needs a trusted checkpoint: comity list \
+             starting-point"
         ));
     }
 }

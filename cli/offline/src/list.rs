@@ -18,20 +18,20 @@ use crate::session::Session;
 
 #[derive(Debug, Clone, Subcommand)]
 pub enum ListCommand {
-    /// Verify an exported list or a published folder offline, with only the genesis
+    /// Verify an exported list or a published folder offline, with only the founding file
     ///
-    /// Needs no node and no context. Each publication is checked against the signed log entries, with the members
-    /// and keys that the genesis and earlier publications name. The whole list is checked against the members'
-    /// cosignatures. If the file includes the commands, they are also replayed. In a folder, every other file is
+    /// Needs no node and no context. Each published decision is checked against the signed log entries, with the members
+    /// and keys that the founding file and earlier decisions name. The whole list is checked against the members'
+    /// countersignatures. If the file includes all log entries, they are also replayed. In a folder, every other file is
     /// compared with what the verified list says it must contain.
     ///
-    /// The exit code is 0 if the list can be relied on today, and 8 if it is not proven or this machine knows a newer
+    /// The exit code is 0 if the list can be relied on today, and 8 if it is not verified or this machine knows a newer
     /// one. It is 11 if the list is authentic, but over seven days old or with pages that another version made.
     #[command(after_long_help = "Examples:\n  comity list verify list.json --genesis genesis.json\n  \
         comity list verify ./list --genesis genesis.json --report check.html\n  \
         comity list verify ./list --genesis genesis.json --require-pages")]
     Verify(verify::VerifyOptions),
-    /// Forget what this machine has verified after a position; needs no node
+    /// Forget what this machine has verified after a version of the list; needs no node
     ///
     /// Use it if this machine has taken a forged list, and now refuses the true one.
     #[command(after_long_help = "Examples:\n  comity list forget --genesis genesis.json \

@@ -45,7 +45,7 @@ The table has hits, and customers that were not checked. -o csv and -o jsonl hav
 -o html is a report to print and file.
 Exit codes: 0 everybody was checked against current lists, and nothing is open; 10 a hit, or with --since a new one;
 11 no such hit, but somebody was not checked, a list is too old or not whole, or an earlier hit is undecided;
-8 the folder is not proven or is older, or the decisions were edited; 1 an error, or no customer could be checked";
+8 the folder is not verified or is older, or the decisions were edited; 1 an error, or no customer could be checked";
 
 #[derive(Debug, Clone, Args)]
 #[command(subcommand_negates_reqs = true, args_conflicts_with_subcommands = true)]

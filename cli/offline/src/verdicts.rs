@@ -67,7 +67,7 @@ pub(crate) fn write_report(output: &mut Output, path: &Path, html: &str) -> Resu
 pub(crate) fn advice_text(advice: &Advice) -> String {
     match advice {
         Advice::Plain(words) => (*words).to_owned(),
-        Advice::AskForStartingPoint => "ask a member for a starting point".to_owned(),
+        Advice::AskForStartingPoint => "ask a member for a trusted checkpoint".to_owned(),
         Advice::Compare => COMPARE.to_owned(),
         Advice::CompareOrForget => format!("{COMPARE}. If that is refused, too:  {FORGET}"),
         Advice::ForgetAfter(start) => {
@@ -88,7 +88,7 @@ pub(crate) fn advice_text(advice: &Advice) -> String {
             folder. If you do not use its pages, add --files-only"
             .to_owned(),
         Advice::RenewStartingPoint => {
-            format!("{COMPARE}. If it is the same, ask for a new starting point. If not:  {FORGET}")
+            format!("{COMPARE}. If it is the same, ask for a new trusted checkpoint. If not:  {FORGET}")
         }
         Advice::AddTodaysList => "add --list with today's published list".to_owned(),
         Advice::TakeFolder(folder) => {

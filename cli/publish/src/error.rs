@@ -82,7 +82,7 @@ pub enum PublishError {
     )]
     AnnulmentMissing(EntryId),
     /// The folder has another federation's list.
-    #[error("the folder holds the list of federation {found}, and this is one of {expected}: name another folder")]
+    #[error("the folder holds the list of coalition {found}, and this is one of {expected}: name another folder")]
     OtherFederation {
         /// The federation of the list in the folder.
         found: Hex32,
@@ -91,7 +91,8 @@ pub enum PublishError {
     },
     /// The folder has a newer list.
     #[error(
-        "the folder is at position {published} already, and this list at {found}: export it again, from a node that is up to date"
+        "the folder is at version {published} already, and this list at {found}: export it again, from a node that \
+         is up to date"
     )]
     Older {
         /// The position of the folder.
@@ -101,7 +102,8 @@ pub enum PublishError {
     },
     /// Two lists of one federation, and neither continues the other.
     #[error(
-        "FORK: at position {0} the folder's list is another than this one. Keep both, and call the other members: one of them was forged"
+        "FORK: at version {0} the folder's list is another than this one. Keep both, and call the other members: one \
+         of them was forged"
     )]
     Fork(u64),
 }

@@ -409,9 +409,9 @@ mod tests {
     fn the_site_has_the_same_pages_on_every_machine() {
         let pages_of = |sample| sha256_in(&sample, Edition::NEWEST, Pages::With, PAGES);
         let pinned = [
-            "97887a0743563357b8a3ec3f0bee01bdcc00cb1b3c9cb245a38ab68385f980e7",
-            "cfe40a23a797c6e42cfee0bee5e2148c68b4ef67b5661ae11fba0930b4b7fd7b",
-            "9e6760ce7e13d437aea9bcd92c445ffbc8d927643340e6b873c68b4a53a8ad56",
+            "014b0fc318df4d7b99c5c2cc98b70f833097ea1363f30f8855b317eccf9b72e7",
+            "af79a6cb57ae9efbaa39b2c86ab457520a37bf1258ccd5b1fc4d9055334c7ab6",
+            "0db3d3271e219e22dd8d085dc50fa548c968be12abf80536479e9c1d9213e01c",
         ];
         assert_eq!([FIRST_RULES, FOURTH_RULES, MERGER].map(pages_of), pinned);
     }

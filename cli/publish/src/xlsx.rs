@@ -127,7 +127,7 @@ pub(crate) fn write<'p>(proven: &'p ProvenList, out: &mut Out<'_>) -> io::Result
         styles: STYLES.to_owned(),
         is_right_to_left: false,
         is_fitted: false,
-        // INVARIANT: docs/published-files.md specifies every byte, so that the file can be made without this program's compressor.
+        // INVARIANT: docs/spec/published-files.md specifies every byte, so that the file can be made without this program's compressor.
         is_compressed: false,
         too_long: CUT,
         too_many: MORE,

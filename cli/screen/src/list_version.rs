@@ -58,7 +58,7 @@ impl fmt::Display for ListVersion {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}{}", self.list, self.date.map(|date| format!(" of {date}")).unwrap_or_default())?;
         match &self.content {
-            ListContent::Agreed { size, root, .. } => write!(f, " (position {size}:{root})"),
+            ListContent::Agreed { size, root, .. } => write!(f, " (version {size}:{root})"),
             ListContent::Files { sha256, .. } => {
                 write!(f, " (SHA-256 {})", sha256.iter().map(Hex32::to_string).collect::<Vec<_>>().join(", "))
             }

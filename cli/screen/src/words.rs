@@ -48,10 +48,12 @@ impl ListInfo {
         let time = proof.cosigned.to_jiff().strftime("%F at %R UTC");
         let coalition = &proof.coalition;
         let proven = format!(
-            "It is proven as the list of “{coalition}” at position {size}, signed on {time}, with the fingerprint {size}:{root}"
+            "It is verified as the list of “{coalition}” at version {size}, signed on {time}, with the fingerprint \
+             {size}:{root}"
         );
         let older = proof.older.as_ref().map(|older| format!("It is older, and was taken with --allow-older: {older}"));
-        let founders = "Its proof rests on the founders alone, without a starting point or an earlier verified list";
+        let founders =
+            "Its proof rests on the founders alone, without a trusted checkpoint or an earlier verified list";
         let founders = (proof.known_as == KnownAs::Founders).then(|| founders.to_owned());
         [proven].into_iter().chain(older).chain(founders).collect()
     }
@@ -65,7 +67,9 @@ impl ListInfo {
             self.is_old.then(|| match self.fresh_on() {
                 Some(_) => format!("{} is more than {FRESH_DAYS} days old: fetch it again", self.in_words()),
                 None => {
-                    format!("{title} was cosigned in the future, so its age is unknown: check this machine's clock")
+                    format!(
+                        "{title} was countersigned in the future, so its age is unknown: check this machine's clock"
+                    )
                 }
             }),
             self.file_time.map(|_| {

@@ -232,8 +232,8 @@ impl<'a> ProvenDossier<'a> {
             Some(newer) => ("list", newer.list()),
             None => ("own proof", &self.basis.proof),
         };
-        let fingerprint = format!("{}, with the fingerprint {}", counted(list.size, "publication"), list.root);
-        fields.push((label, vec![fingerprint, format!("cosigned by {}", list::cosigners_in_words(list))]));
+        let fingerprint = format!("{}, with the fingerprint {}", counted(list.size, "published decision"), list.root);
+        fields.push((label, vec![fingerprint, format!("countersigned by {}", list::cosigners_in_words(list))]));
         if !self.not_compared.is_empty() {
             let erased = format!("{} whose later texts are erased", counted(self.not_compared.len(), "entry"));
             fields.push(("not compared", vec![erased]));

@@ -35,9 +35,10 @@ pub fn comparison(unproven: &UnprovenExport) -> Option<Advice> {
 /// The refusal of a list that is not proven only because an editor has rewritten the genesis.
 pub fn genesis_saved_again(list: &Path, genesis: &Genesis, unproven: &UnprovenExport) -> Option<Refusal> {
     let UnprovenExport::OtherFederation { found, .. } = unproven else { return None };
-    let problem = "the genesis was saved again: it says the same, but its exact bytes name the federation. Take the \
-        file as you received it, byte for byte";
-    let advice = Advice::Plain("copy the genesis again from whoever gave it to you, without opening it in an editor");
+    let problem = "the founding file was saved again: it says the same, but its exact bytes name the \
+        coalition. Take the file as you received it, byte for byte";
+    let advice =
+        Advice::Plain("copy the founding file again from whoever gave it to you, without opening it in an editor");
     is_reformatted(genesis, *found).then(|| Refusal::not_proven(list, problem, advice))
 }
 
@@ -63,7 +64,7 @@ pub fn ensure_reaches_start(file: &Path, list: &VerifiedList, known: &KnownVoter
     if known.memory.has(list.digest()) == Some(true) {
         return Ok(());
     }
-    let problem = format!("it ends before the starting point beside the genesis, at position {}", start.size);
+    let problem = format!("it ends before the trusted checkpoint beside the founding file, at version {}", start.size);
     Err(Refusal::not_proven(file, problem, Advice::Plain("fetch today's list from a member")))
 }
 
@@ -81,7 +82,7 @@ pub fn caveats(file: &Path, list: &VerifiedList) -> Vec<Caveat> {
     let mut caveats = Vec::new();
     if let Some(ListDigest { size, .. }) = list.overruled.last() {
         let message =
-            format!("the compared digest contradicts the list that this machine verified, up to position {size}");
+            format!("the compared digest contradicts the list that this machine verified, up to version {size}");
         caveats.push(Caveat::new(message, Advice::Plain("check what you did with that list")));
     }
     let annulled = BTreeSet::from_iter(list.list.annulled_texts().into_values().map(ToString::to_string));
@@ -95,7 +96,7 @@ pub fn caveats(file: &Path, list: &VerifiedList) -> Vec<Caveat> {
     }
     if let Some(start) = list.unmet_start() {
         let message = format!(
-            "{file} does not continue your starting point with enough of its voters. It passes only because this \
+            "{file} does not continue your trusted checkpoint with enough of its voters. It passes only because this \
              machine has verified a longer list, which may be forged"
         );
         caveats.push(Caveat::new(message, Advice::ForgetAfter(start)));
@@ -138,13 +139,16 @@ impl CheckedList<'_> {
             warnings: doubts.chain(of_proof).map(|caveat| caveat.in_words(advice_in_words)).collect(),
             fields: vec![
                 ("current as of", vec![fresh_as_of]),
-                ("cosigned by", vec![cosigners_in_words(list)]),
-                ("publications", vec![list.size.to_string()]),
+                ("countersigners", vec![cosigners_in_words(list)]),
+                ("decisions", vec![list.size.to_string()]),
                 ("fingerprint", vec![list.root.to_string()]),
                 ("annulled", withheld(list)),
             ],
             changes: Vec::new(),
-            checked: [("known voters", vec![signers_in_words(&list.known_signers)])].into_iter().chain(files).collect(),
+            checked: [("trusted members", vec![signers_in_words(&list.known_signers)])]
+                .into_iter()
+                .chain(files)
+                .collect(),
         };
         let html = ListReport { verdict, genesis, list, now }.to_html();
         html.map_err(|error| Refusal::Unreadable(format!("the report could not be made: {error}")))
@@ -158,23 +162,23 @@ pub fn cosigners_in_words(list: &VerifiedList) -> String {
 }
 
 fn withheld(list: &VerifiedList) -> Vec<String> {
-    list.list.withheld().map(|id| format!("{id}: withheld, not yet agreed")).collect()
+    list.list.withheld().map(|id| format!("{id}: withheld, not yet confirmed")).collect()
 }
 
 /// What is proven, by whom, and as of when.
 pub fn fields(list: &VerifiedList, genesis: &Genesis, now: Timestamp, time: TimeFormat) -> Vec<Field> {
     let latest_micros = i64::try_from(list.latest_cosignature_seconds).ok().and_then(|it| it.checked_mul(1_000_000));
-    let fresh_as_of = list.fresh_as_of(now).map_or("unknown: it was cosigned in the future".into(), time);
+    let fresh_as_of = list.fresh_as_of(now).map_or("unknown: it was countersigned in the future".into(), time);
     vec![
-        ("federation", vec![genesis.federation().to_string()]),
-        ("publications", vec![format!("{} under root {}", list.size, list.root)]),
-        ("cosigned by", vec![format!("{} ({} are needed)", codes(&list.cosigners), list.cosigners_needed)]),
-        ("known voters", vec![signers_in_words(&list.known_signers)]),
-        ("last cosigned", Vec::from_iter(latest_micros.and_then(Timestamp::from_micros).map(time))),
+        ("coalition", vec![genesis.federation().to_string()]),
+        ("decisions", vec![format!("{} under root {}", list.size, list.root)]),
+        ("countersigners", vec![format!("{} ({} are needed)", codes(&list.cosigners), list.cosigners_needed)]),
+        ("trusted members", vec![signers_in_words(&list.known_signers)]),
+        ("last signature", Vec::from_iter(latest_micros.and_then(Timestamp::from_micros).map(time))),
         ("fresh as of", vec![fresh_as_of]),
         ("older", list.older.iter().map(ToString::to_string).collect()),
         ("voters", vec![codes(&list.voters)]),
-        ("consents", vec!["each publication is based on signed commands, all checked".to_owned()]),
+        ("consents", vec!["each decision is based on signed log entries, all checked".to_owned()]),
         ("annulled", withheld(list)),
     ]
 }
@@ -184,6 +188,6 @@ fn codes(members: &[MemberId]) -> String {
 }
 
 pub fn signers_in_words(signers: &KnownSigners) -> String {
-    let counts = signers.counts().map(|count| format!("{} cosigned ({} are needed)", count.share(), count.needed));
+    let counts = signers.counts().map(|count| format!("{} countersigned ({} are needed)", count.share(), count.needed));
     Vec::from_iter(counts).join("; ")
 }

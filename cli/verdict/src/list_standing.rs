@@ -71,8 +71,10 @@ impl ListDoubt {
 impl fmt::Display for ListDoubt {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::ContradictedStart => f.write_str("your starting point contradicts what this machine has verified"),
-            Self::UnmetStart => f.write_str("too few voters of your starting point have cosigned the list"),
+            Self::ContradictedStart => {
+                f.write_str("your trusted checkpoint contradicts what this machine has verified")
+            }
+            Self::UnmetStart => f.write_str("too few voters of your trusted checkpoint have countersigned the list"),
             Self::Future => f.write_str("the list is dated in this computer's future"),
             Self::Old { max_age_days: MaxAge(days) } => write!(f, "the list is over {} old", counted(*days, "day")),
             Self::UnprovenPages => f.write_str("this version cannot prove the pages of its site"),

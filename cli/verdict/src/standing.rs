@@ -87,8 +87,8 @@ impl Doubt {
         match self {
             Self::NoList => Advice::AddTodaysList,
             Self::NoLaterList => Advice::Plain(
-                "fetch the list from a member, and never take it from the dossier. The members cosign it about once \
-                an hour, so a new dossier is confirmed only after that",
+                "fetch the list from a member, and never take it from the dossier. The members countersign it \
+                 about once an hour, so a new dossier is confirmed only after that",
             ),
             Self::List(doubt) => doubt.advice(),
             Self::ReplacedKey => Advice::Plain("ask the ministry that sent it to confirm its sha256"),
@@ -100,7 +100,7 @@ impl fmt::Display for Doubt {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::NoList => f.write_str("today's list is missing"),
-            Self::NoLaterList => f.write_str("no later list has been cosigned yet, or you gave an earlier one"),
+            Self::NoLaterList => f.write_str("no later list has been countersigned yet, or you gave an earlier one"),
             Self::List(doubt) => doubt.fmt(f),
             Self::ReplacedKey => f.write_str("the key that signed it was replaced"),
         }

@@ -23,12 +23,12 @@ fn each_state_of_a_list_has_one_exit_code_colour_and_heading() {
         (
             vec![ListDoubt::UnmetStart],
             false,
-            unconfirmed("too few voters of your starting point have cosigned the list"),
+            unconfirmed("too few voters of your trusted checkpoint have countersigned the list"),
         ),
         (
             vec![ListDoubt::ContradictedStart],
             false,
-            unconfirmed("your starting point contradicts what this machine has verified"),
+            unconfirmed("your trusted checkpoint contradicts what this machine has verified"),
         ),
     ] {
         let standing = ListStanding { doubts, is_older };
@@ -46,7 +46,7 @@ fn each_state_of_a_dossier_has_one_exit_code_colour_and_heading() {
     let changed = |what: &str| (9, Tone::Changed, format!("CHANGED: {what} has changed since this genuine dossier"));
     let off = |how: &str| (9, Tone::OffTheList, format!("OFF THE LIST: the entry was {how}"));
     let unconfirmed = |why: &str| (11, Tone::Caution, format!("NOT CONFIRMED: the dossier is signed, but {why}"));
-    let no_later = "no later list has been cosigned yet, or you gave an earlier one";
+    let no_later = "no later list has been countersigned yet, or you gave an earlier one";
     for (confirmed, status, change, expected) in [
         (today, &listed, None, (0, Tone::Good, "PROVEN: genuine, and unchanged as of today".to_owned())),
         (today, &listed, Some(EntryChangeKind::Entry), changed("the entry")),

@@ -103,12 +103,12 @@ async fn round(node: &Arc<Node>, earlier: &mut Option<PositionCosignatures>) -> 
                     && theirs.public.checkpoint == heads.public.checkpoint;
                 match node.agreed_list.cosigner().merge(&mut heads, theirs, member, &voter).await {
                     Ok(()) => answered.extend(is_same.then_some(member)),
-                    Err(error) => tracing::error!(%member, %error, "a cosignature was not accepted"),
+                    Err(error) => tracing::error!(%member, %error, "a countersignature was not accepted"),
                 }
             }
             Ok((Ok(None), member, _)) => tracing::debug!(%member, "has not got so far yet"),
-            Ok((Err(status), member, _)) => tracing::debug!(%member, code = ?status.code(), "did not cosign"),
-            Err(error) => tracing::error!(%error, "a cosigning task ended badly"),
+            Ok((Err(status), member, _)) => tracing::debug!(%member, code = ?status.code(), "did not countersign"),
+            Err(error) => tracing::error!(%error, "a countersigning task ended badly"),
         }
     }
     let cosigner = node.agreed_list.cosigner();

@@ -69,7 +69,7 @@ impl Gatherer {
             && let Some(note) = list.cosigner().cosigned_state()
             && let Err(error) = list.consensus().keep_state(note.checkpoint.size).await
         {
-            tracing::warn!(%error, "the cosigned state is not protected from deletion");
+            tracing::warn!(%error, "the countersigned state is not protected from deletion");
         }
     }
 
@@ -86,7 +86,7 @@ impl Gatherer {
             match self.round(&digest, &mut gathered).await {
                 Ok(true) | Err(CosignError::Pruned { .. }) => return,
                 Ok(false) => {}
-                Err(error) => tracing::error!(of = self.kind.as_str(), %error, "a digest could not be cosigned"),
+                Err(error) => tracing::error!(of = self.kind.as_str(), %error, "a digest could not be countersigned"),
             }
         }
     }
@@ -139,11 +139,11 @@ impl Gatherer {
                 (Ok(Some(theirs)), Some(voter)) => {
                     missing.retain(|other| *other != member);
                     if let Err(error) = list.cosigner().merge_note(note, theirs, member, voter).await {
-                        tracing::error!(%member, %error, "a cosignature was not accepted");
+                        tracing::error!(%member, %error, "a countersignature was not accepted");
                     }
                 }
                 (Ok(_), _) => tracing::debug!(%member, "has no digest of this size"),
-                (Err(status), _) => tracing::debug!(%member, code = ?status.code(), "did not cosign a digest"),
+                (Err(status), _) => tracing::debug!(%member, code = ?status.code(), "did not countersign a digest"),
             }
         }
         list.cosigner().settle_digest(self.kind, note.clone(), &digest.voters).await

@@ -38,7 +38,7 @@ pub(crate) async fn compare_in_turns(node: &Node, every: Duration) {
         interval.tick().await;
         turn += 1;
         if let Err(error) = compare_with_all(node, turn).await {
-            tracing::error!(%error, "an access log was not compared with its other witnesses");
+            tracing::error!(%error, "an access log was not compared with its other countersigning members");
         }
     }
 }

@@ -34,7 +34,7 @@ pub async fn follow_roster(node: Arc<Node>, trust: SharedTrust, live: LiveConnec
         if seen.replace(version.clone()) != Some(version.clone()) {
             trust_roster(&node, &trust);
             if let Err(error) = node.policies.note_expulsions().await {
-                tracing::error!(%error, "the roster was not checked for expulsions: the next release does that");
+                tracing::error!(%error, "the member list was not checked for expulsions: the next release does that");
             }
             let partners: BTreeSet<MemberId> = node.members.partners().into_iter().map(|row| row.member).collect();
             let gone: BTreeSet<MemberId> =
@@ -109,7 +109,7 @@ fn trust_of(node: &Node) -> TrustStore {
     }
     let (store, left_out) = TrustStore::lenient(&anchors);
     for problem in left_out {
-        tracing::error!(%problem, "a row of the roster is not trusted");
+        tracing::error!(%problem, "a row of the member list is not trusted");
     }
     store
 }

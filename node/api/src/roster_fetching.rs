@@ -114,12 +114,12 @@ fn take_up(
         _ if consensus.roster(Roster::version) != version => {}
         Ok(RosterResponse::Confirmed | RosterResponse::Nothing) => {}
         Ok(RosterResponse::Newer(roster)) => {
-            tracing::info!(from = %member, commands = roster.commands(), "a newer roster is in force");
+            tracing::info!(from = %member, commands = roster.commands(), "a newer member list is in force");
             consensus.remember_roster(roster);
         }
-        Err(NoRoster::Call(status)) => tracing::debug!(%member, code = ?status.code(), "sent no roster"),
+        Err(NoRoster::Call(status)) => tracing::debug!(%member, code = ?status.code(), "sent no member list"),
         Err(NoRoster::Unproven(problem)) => {
-            tracing::warn!(%member, %problem, "a newer roster is not proven, and is ignored");
+            tracing::warn!(%member, %problem, "a newer member list is not verified, and is ignored");
             return UNPROVEN_PAUSE;
         }
     }

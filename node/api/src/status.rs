@@ -127,8 +127,8 @@ pub(crate) fn not_serving(state: &ServingState, listener: Listener) -> Status {
         ServingState::Behind { .. } => status(
             Code::Unavailable,
             Reason::AccessLogBehind,
-            "the access log was rolled back or rewritten, or the national store lacks writes that it had, so nothing is served; \
-             an administrator restores the newer store, or declares the loss",
+            "the access log was rolled back or rewritten, or the national database lacks writes that it had, so \
+             nothing is served; an administrator restores the newer store, or declares the loss",
         ),
         ServingState::ConsensusRolledBack { .. } => status(
             Code::Unavailable,

@@ -1,4 +1,4 @@
-//! Finds the row of a request in the table of RPCs. The tests tie that table to the proto files and to `docs/calls.md`.
+//! Finds the row of a request in the table of RPCs. The tests tie that table to the proto files and to `docs/reference/calls.md`.
 
 pub use comity_core::messages::rpc::{Listener, RPCS, RecordingRule, Rpc};
 

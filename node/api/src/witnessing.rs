@@ -152,7 +152,7 @@ async fn offer_at_intervals(node: &Arc<Node>, every: Duration) {
         match offer(node, head).await {
             Ok(_) if head == Head::Current => last = Some((listed, now)),
             Ok(_) => {}
-            Err(error) => tracing::error!(%error, "no cosigned checkpoint of the access log"),
+            Err(error) => tracing::error!(%error, "no countersigned checkpoint of the access log"),
         }
         tokio::time::sleep(every).await;
     }
@@ -245,7 +245,7 @@ async fn offer_round(
             Err(CosignFailure::Failed(problem)) => problem,
         };
         if node.rollback_check.note_witness_problem(member, problem.clone()) {
-            tracing::warn!(%member, %problem, "did not cosign the access log");
+            tracing::warn!(%member, %problem, "did not countersign the access log");
         }
     }
     refused

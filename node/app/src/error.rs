@@ -90,10 +90,10 @@ pub enum InternalError {
     #[error("random source: {0}")]
     Random(#[from] getrandom::Error),
     /// Stored data is damaged.
-    #[error("{what} in the store cannot be read: {problem}")]
+    #[error("{what} in the database cannot be read: {problem}")]
     Corrupt { what: &'static str, problem: String },
     /// Rotating the store's encryption key failed.
-    #[error("store key: {0}")]
+    #[error("database key: {0}")]
     Rotation(#[source] RotationError),
     /// An archive of the access log.
     #[error("archive {path}: {problem}")]

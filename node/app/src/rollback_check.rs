@@ -209,7 +209,8 @@ impl RollbackCheck {
             let is_closed = declared.iter().flat_map(|loss| &loss.lost).any(|lost| lost.origin == head.origin);
             let said = before.iter().map(|note| &note.checkpoint).filter(|said| said.origin == head.origin);
             if is_closed && said.map(|said| said.size).max().is_some_and(|size| size < head.size) {
-                let problem = format!("{from} names {} leaves of {}, and named fewer before", head.size, head.origin);
+                let problem =
+                    format!("{from} names {} log entries of {}, and named fewer before", head.size, head.origin);
                 return Err(Violations::one("note", FieldProblem::invalid(problem)).into());
             }
         }
@@ -339,7 +340,8 @@ impl RollbackCheck {
             ServingState::Behind { .. } => {
                 return Err(AppError::Precondition {
                     reason: Reason::AccessLogBehind,
-                    problem: "the national store was rolled back: restore the newer store, or declare the loss".into(),
+                    problem: "the national database was rolled back: restore the newer database, or declare the loss"
+                        .into(),
                 });
             }
             ServingState::ConsensusRolledBack { .. } => return Err(consensus_restored()),

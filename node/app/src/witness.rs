@@ -205,7 +205,8 @@ impl Witness {
         }
         let continues = merkle::check_consistency(&taken.consistency, head.size, head.root, old.size, old.root);
         if !continues {
-            tracing::error!(%member, size = head.size, "a member's access log does not continue what it showed to another witness: both heads are kept");
+            tracing::error!(%member, size = head.size, "a member's access log does not continue what it showed to \
+                another countersigning member: both heads are kept");
             let heads = [other, taken.note.clone()];
             let kept = self.store.witness().keep_not_continued(member, taken.incarnation, heads, taken.at).await;
             kept.map_err(InternalError::Store)?;
@@ -236,7 +237,8 @@ impl Witness {
         let fork = trust_domain.and_then(|domain| heads::fork_among(others, &note.checkpoint, &domain, &keys));
         let Some(other) = fork else { return Ok(false) };
         let size = note.checkpoint.size;
-        tracing::error!(%member, size, "a member's access log showed another history to another witness: both heads are kept");
+        tracing::error!(%member, size, "a member's access log showed another history to another countersigning \
+            member: both heads are kept");
         let kept = self
             .store
             .witness()
@@ -290,9 +292,11 @@ impl Witness {
     /// The trust domain of another member, whose log this node may cosign.
     fn trust_domain_of(&self, member: MemberId) -> Result<TrustDomain, AppError> {
         if member == self.members.member() {
-            return Err(
-                Violations::one("note", FieldProblem::invalid("is of this node's own log: others cosign it")).into()
-            );
+            return Err(Violations::one(
+                "note",
+                FieldProblem::invalid("is of this node's own log: others countersign it"),
+            )
+            .into());
         }
         let trust_domain =
             self.members.roster(|roster| roster.get(member).map(|standing| standing.row.trust_domain.clone()));
@@ -311,7 +315,8 @@ impl Witness {
             let note = SignedCheckpoint::from_bytes(note).map_err(corrupt)?;
             let size = note.checkpoint.size;
             if self.store.witness().recall(*member, note, *at).await.map_err(InternalError::Store)? {
-                tracing::warn!(%member, size, "the store had forgotten what this node cosigned of a member's access log: it was restored");
+                tracing::warn!(%member, size, "the database had forgotten what this node countersigned of a member's \
+                    access log: it was restored");
             }
         }
         Ok(())

@@ -10,6 +10,8 @@ mod list;
 mod listeners;
 mod log;
 mod metrics;
+#[cfg(test)]
+mod page_tests;
 pub(crate) mod postgres_notes;
 mod read;
 mod records;

@@ -140,7 +140,7 @@ fn examine(
             findings.extend(materials.own.voting.then(|| federation::quorum(&partners, status.as_ref().ok())));
         }
         None => {
-            let skipped = |check| Finding::skipped(check, "it needs a valid certificate and the roster");
+            let skipped = |check| Finding::skipped(check, "it needs a valid certificate and the member list");
             findings.extend(["partner", "clock", "quorum"].map(skipped));
         }
     }

@@ -58,8 +58,8 @@ struct CommandLine {
 enum Command {
     /// Set up the node on this machine, and start it
     ///
-    /// Root runs this to found or join a federation, or to replace a lost node. On a terminal it asks for what no option gives. If
-    /// it is repeated, it continues where it stopped, or changes nothing.
+    /// Root runs this to found or join a coalition, or to replace a lost node. On a terminal it asks for what no option
+    /// gives. If it is repeated, it continues where it stopped, or changes nothing.
     Setup(Box<setup::Args>),
     /// Run the node until it is stopped
     Run {
@@ -87,7 +87,7 @@ enum Command {
     ///
     /// It goes into backup.dir. Started by root, it runs as the owner of data_dir.
     Backup(backup::BackupArgs),
-    /// Restore a backup: on an empty machine as this member's next node, or into the node that has lost its store
+    /// Restore a backup: on an empty machine as this member's next node, or into the node that has lost its database
     ///
     /// It verifies the whole backup first. The node then serves once two people have declared the loss.
     Restore(Box<restore::Args>),
@@ -100,7 +100,7 @@ enum Command {
         #[command(flatten)]
         config: ConfigFile,
     },
-    /// Seal the store's key and the signing keys as systemd credentials, and delete their files
+    /// Seal the database key and the signing keys as systemd credentials, and delete their files
     ///
     /// Root runs this on an installed node, which it restarts. systemd seals with the machine's TPM, if it has one.
     Seal(keys::seal::Args),
@@ -115,7 +115,7 @@ enum Command {
     /// nothing. Run it as root or as the node's user. The exit code is 1 if a check failed; warnings do not change it.
     #[command(after_long_help = "Examples:\n  comity-node doctor\n  comity-node doctor --json")]
     Doctor(doctor::Args),
-    /// Print the firewall rules that the roster needs
+    /// Print the firewall rules that the member list needs
     ///
     /// Partners are expected to connect from the addresses of their endpoints. Nothing is changed.
     #[command(
@@ -146,7 +146,7 @@ enum NotifyCommand {
 
 #[derive(Debug, Subcommand)]
 enum ConfigCommand {
-    /// Check the configuration and every file that it names: genesis, certificate, keys
+    /// Check the configuration and every file that it names: founding file, certificate, keys
     Check {
         #[command(flatten)]
         config: ConfigFile,
@@ -279,7 +279,7 @@ fn check(path: &std::path::Path) -> Result<(), StartError> {
     print_line(&mut out, &format!("{}: ok", path.display()));
     for (what, value) in [
         ("member", materials.own.member.to_string()),
-        ("federation", materials.genesis.federation().to_string()),
+        ("coalition", materials.genesis.federation().to_string()),
         ("certificate", format!("{}, until {}", credentials.id(), credentials.valid_until(&materials.trust))),
         ("peer port", config.peer.listen.clone()),
         ("operator port", config.operator.listen.clone()),

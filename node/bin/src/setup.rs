@@ -38,23 +38,24 @@ const EXAMPLES: &str = "Examples:
 #[derive(Debug, clap::Args)]
 #[command(after_long_help = EXAMPLES)]
 pub(crate) struct Args {
-    /// Founding, first step: make this member's keys, and its member.json for the genesis
+    /// Founding, first step: make this member's keys, and its member.json for the founding file
     #[arg(long, group = "purpose", conflicts_with_all = ["console", "days"])]
     found: bool,
-    /// Founding, second step: set up the node with the federation's genesis
+    /// Founding, second step: set up the node with the coalition's founding file
     #[arg(long, group = "purpose", value_name = "FILE")]
     genesis: Option<PathBuf>,
-    /// Join a federation, with an invitation from one of its members
+    /// Join a coalition, with an invitation from one of its members
     #[arg(long, group = "purpose", value_name = "INVITE")]
     join: Option<PathBuf>,
     /// Replace this member's lost node, with an invitation that another member made today. Run it again with a new invitation once
     /// that member has submitted the replacement
     #[arg(long, group = "purpose", value_name = "INVITE")]
     replace: Option<PathBuf>,
-    /// The node to replace is installed on this machine: keep its store and settings, and delete its copy of the list
+    /// The node to replace is installed on this machine: keep its database and settings, and delete its copy of the
+    /// list
     #[arg(long, conflicts_with_all = ["found", "genesis"])]
     same_machine: bool,
-    /// Keep the national store in this PostgreSQL database, which must exist [default: in SQLite]
+    /// Keep the national database in this PostgreSQL database, which must exist [default: in SQLite]
     #[arg(long, value_name = "URL", conflicts_with_all = ["found", "same_machine"])]
     store_url: Option<String>,
     /// A file with the password of that database, which only the node's user can read. It stays where it is
@@ -106,16 +107,16 @@ pub(crate) fn run(args: Args) -> Result<(), SetupError> {
 
 fn ask_purpose() -> Result<Purpose, SetupError> {
     const FLAGS: &str = "--found, --genesis FILE, --join INVITE or --replace INVITE";
-    const QUESTION: &str = "1  found a federation: make this member's keys
-2  found a federation: I have its genesis
-3  join a federation: I have an invitation
+    const QUESTION: &str = "1  found a coalition: make this member's keys
+2  found a coalition: I have its founding file
+3  join a coalition: I have an invitation
 4  replace this member's lost node: I have an invitation
 What do you want to do?";
     let invitation = || ask::value("The invitation's file", FLAGS, None);
     loop {
         match ask::value::<String>(QUESTION, FLAGS, None)?.as_str() {
             "1" => return Ok(Purpose::Found),
-            "2" => return Ok(Purpose::Genesis(ask::value("The genesis file", FLAGS, None)?)),
+            "2" => return Ok(Purpose::Genesis(ask::value("The founding file", FLAGS, None)?)),
             "3" => return Ok(Purpose::Join(invitation()?)),
             "4" => return Ok(Purpose::Replace(invitation()?)),
             _ => {}

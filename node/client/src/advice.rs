@@ -30,7 +30,7 @@ pub fn next_step(warning: &Warning) -> Option<&'static str> {
         | Warning::NotAgreed { .. }
         | Warning::ListBehind { .. }
         | Warning::RosterUnconfirmed { .. } => "see the table of partners in  comity node status",
-        Warning::RecordsLost { .. } | Warning::SharesWithheld { .. } => "as an operator:  comity recall lost",
+        Warning::RecordsLost { .. } | Warning::SharesWithheld { .. } => "as a desk officer:  comity recall lost",
         Warning::PolicyUndecided { .. } => {
             "as a policy officer:  comity policy group extend GROUP, or  comity policy group decline GROUP"
         }
@@ -61,7 +61,7 @@ pub fn next_step(warning: &Warning) -> Option<&'static str> {
             "on the node's machine:  comity-node doctor"
         }
         Warning::RevocationListOverdue { .. } => "comity pki submit-crl FILE",
-        Warning::ListsStale { .. } => "as an operator:  comity import lists",
+        Warning::ListsStale { .. } => "as a desk officer:  comity import lists",
         Warning::StoreRestored { .. } => "as a policy officer:  comity policy list",
         Warning::PartnerCertificateExpires { .. }
         | Warning::PartnerAuthorityExpires { .. }

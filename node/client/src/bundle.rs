@@ -38,7 +38,7 @@ pub enum BundleFault {
     Read { path: PathBuf, error: io::Error },
     #[error(transparent)]
     Invalid(#[from] InvalidBundle),
-    #[error("the bundle is of federation {found}; the genesis is {expected}")]
+    #[error("the bundle is of coalition {found}; the founding file is {expected}")]
     OtherFederation { found: Hex32, expected: Hex32 },
     #[error("checkpoint: {0}")]
     Unattested(#[from] Unattested),

@@ -23,11 +23,13 @@ pub enum NotContinued {
     Tampering(#[from] Tampering),
     #[error("the bundle is from {origin}; {source_name} is from another log, {other}")]
     OtherLog { origin: String, source_name: String, other: String },
-    #[error("it is valid, but has no root for {size} leaves: its consistency with {source_name} cannot be verified")]
+    #[error(
+        "it is valid, but has no root for {size} log entries: its consistency with {source_name} cannot be verified"
+    )]
     NotInFile { source_name: String, size: u64 },
     #[error(
-        "{source_name}: has {size} leaves, and enough other members have cosigned {cosigned} so far: the bundle cannot show that it \
-         is consistent with it"
+        "{source_name}: has {size} log entries, and enough other members have countersigned {cosigned} so far: the \
+         bundle cannot show that it is consistent with it"
     )]
     NotCosignedYet { source_name: String, size: u64, cosigned: u64 },
     #[error("the node left out the consistency proof for {source_name}")]

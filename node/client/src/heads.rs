@@ -72,7 +72,7 @@ pub enum WrongSignatures {
     Unattested(#[from] Unattested),
     #[error("it is not signed with the current node key of {0}")]
     NotPresentKey(MemberId),
-    #[error("too few other members cosigned it")]
+    #[error("too few other members countersigned it")]
     TooFewCosigners(Box<Attested>),
 }
 
@@ -154,7 +154,7 @@ impl VerifiedHeads {
     /// Begins the proof that the log continues the `older` checkpoints and the confirmed one.
     pub(crate) fn begin_proof(&self, mut older: Vec<Older>) -> Result<LogProof, Tampering> {
         if self.cosigned.is_confirmed {
-            let source = "what other members cosigned".to_owned();
+            let source = "what other members countersigned".to_owned();
             older.push(Older { source, checkpoint: self.cosigned.checkpoint.clone(), is_named: false });
         }
         LogProof::new(self.head.checkpoint.clone(), older, self.trust.losses_of(self.member))

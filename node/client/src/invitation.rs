@@ -27,7 +27,7 @@ pub enum NoInvitation {
     Call(#[from] CallError),
     #[error("cannot be written: {0}")]
     Write(#[from] io::Error),
-    #[error("the node sent another genesis than that of this context")]
+    #[error("the node sent another founding file than that of this context")]
     OtherGenesis,
     #[error(transparent)]
     Unproven(#[from] UnprovenExport),
@@ -90,7 +90,7 @@ pub enum InvalidInvitation {
     Read(#[from] ReadError),
     #[error("format `{0}`: this software reads {expected}", expected = InvitationHeader::FORMAT)]
     Format(String),
-    #[error("its genesis is invalid")]
+    #[error("its founding file is invalid")]
     Genesis(Violations),
     #[error(transparent)]
     Unproven(#[from] UnprovenExport),

@@ -28,9 +28,9 @@ pub struct LogCheck {
 pub enum LogFault {
     #[error(transparent)]
     Tampering(Tampering),
-    #[error("a leaf cannot be read: if the node is newer than this program, upgrade this one")]
+    #[error("a log entry cannot be read: if the node is newer than this program, upgrade this one")]
     UnreadableLeaf,
-    #[error("the node's search index does not match the leaves, so searches may miss some")]
+    #[error("the node's search index does not match the log entries, so searches may miss some")]
     Index,
     #[error("the node names a sign-off that is not in its log")]
     SignOff,

@@ -107,25 +107,28 @@ pub struct Older {
 /// How the log was changed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Tampering {
-    #[error("REMOVAL: the log had {had} leaves by {source_name}; the node now signs {has}")]
+    #[error("REMOVAL: the log had {had} log entries by {source_name}; the node now signs {has}")]
     RolledBack { had: u64, source_name: String, has: u64 },
     #[error("REMOVAL: the log was {had} by {source_name}; the node now signs for {has}, which came before it")]
     ClosedAgain { had: String, source_name: String, has: String },
     #[error(
-        "UNDECLARED LOSS: the node now signs for {has}; it is not consistent with {source_name}, {size} leaves of {had}, and no leaf of it \
-         declares them as lost"
+        "UNDECLARED LOSS: the node now signs for {has}; it is not consistent with {source_name}, {size} log entries \
+         of {had}, and no log entry of it declares them as lost"
     )]
     Undeclared { had: String, source_name: String, size: u64, has: String },
-    #[error("REMOVAL: leaf {expected} is missing{}; the signed checkpoint covers {size} leaves", found.map(|f| format!(" (leaf {f} comes instead)")).unwrap_or_default())]
+    #[error("REMOVAL: log entry {expected} is missing{}; the signed checkpoint covers {size} log \
+        entries", found.map(|f| format!(" (log entry {f} comes instead)")).unwrap_or_default())]
     Missing { expected: u64, found: Option<u64>, size: u64 },
-    #[error("REMOVAL: leaves {first} to {last} are withheld: no leaf of the log says that they were archived")]
+    #[error("REMOVAL: log entries {first} to {last} are withheld: no entry of the log says that they were archived")]
     Withheld { first: u64, last: u64 },
     #[error(
-        "EDIT: leaves {first} to {last} were changed after they were signed: they give root {found}, the signed checkpoint over {size} leaves says {signed}"
+        "EDIT: log entries {first} to {last} were changed after they were signed: they give root {found}, the signed \
+         checkpoint over {size} log entries says {signed}"
     )]
     Edited { first: u64, last: u64, size: u64, found: Hex32, signed: Hex32 },
     #[error(
-        "REWRITE: the log was signed again and is not consistent with {source_name}: its first {size} leaves give root {found}, that checkpoint says {expected}"
+        "REWRITE: the log was signed again and is not consistent with {source_name}: its first {size} log entries \
+         give root {found}, that checkpoint says {expected}"
     )]
     Rewritten { source_name: String, size: u64, found: Hex32, expected: Hex32 },
 }

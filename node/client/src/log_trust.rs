@@ -112,7 +112,7 @@ pub enum NotProven {
     Checkpoint(InvalidCheckpoint),
     #[error(transparent)]
     Heads(UnverifiedHeads),
-    #[error("the node proves other leaves of the access log than it was asked for")]
+    #[error("the node proves other entries of the access log than it was asked for")]
     Others,
 }
 

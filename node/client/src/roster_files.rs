@@ -27,7 +27,7 @@ pub enum WrongRow {
 
 /// A member's row has an invalid certificate for its authority.
 #[derive(Debug, thiserror::Error)]
-#[error("genesis: roots_pem of {member}: not PEM")]
+#[error("founding file: roots_pem of {member}: not PEM")]
 pub struct InvalidRow {
     pub member: MemberId,
 }

@@ -67,13 +67,13 @@ pub enum WrongCommand {
     Malformed(InvalidJson),
     #[error("is not in canonical form")]
     OtherForm,
-    #[error("is for another federation, {0}")]
+    #[error("is for another coalition, {0}")]
     OtherFederation(Hex32),
     #[error("is a command of {0}")]
     OtherMember(MemberId),
-    #[error("is a set that this version cannot read, or of which items are missing")]
+    #[error("is a batch that this version cannot read, or of which items are missing")]
     UnknownSet,
-    #[error("for item {0} differs from what the set says, or its text is missing")]
+    #[error("for item {0} differs from what the batch says, or its text is missing")]
     OtherItem(usize),
 }
 

@@ -44,7 +44,7 @@ pub enum NotTabled {
     OtherBallot,
     #[error("what was tabled: {0}")]
     Malformed(InvalidJson),
-    #[error("it was tabled in another federation, {0}")]
+    #[error("it was tabled in another coalition, {0}")]
     OtherFederation(Hex32),
     #[error("the text's salt is not 32 bytes")]
     Salt,
@@ -191,6 +191,6 @@ mod tests {
         let (_, id, wire) = tabled(Motion::Suspend { target: "DE".parse().unwrap() }, b"no statement");
         is_refused(Some(&wire), id, "the text that was tabled");
         let elsewhere = TabledCommand::check(Hex32([8; 32]), id, Some(&wire)).unwrap_err().to_string();
-        assert!(elsewhere.contains("another federation"), "{elsewhere}");
+        assert!(elsewhere.contains("another coalition"), "{elsewhere}");
     }
 }

@@ -23,7 +23,7 @@ pub use crate::language::texts::Language;
 use crate::language::texts::{fill, texts};
 
 texts! { struct Words {
-    operator: "operator", "opérateur";
+    operator: "desk officer", "rédacteur";
     approver: "approver", "approbateur";
     policy: "policy officer", "responsable des politiques";
     auditor: "auditor", "auditeur";
@@ -157,7 +157,7 @@ impl Language {
         fill(Words::of(self).quoted, &[text])
     }
 
-    /// A person by SPIFFE id: `desk-1 (operator)`. Another text is returned unchanged.
+    /// A person by SPIFFE id: `desk-1 (desk officer)`. Another text is returned unchanged.
     pub(crate) fn person(self, id: &str) -> String {
         match id.parse::<SpiffeId>() {
             Ok(id) => format!("{} ({})", id.name(), self.role(id.role())),
@@ -264,6 +264,6 @@ mod tests {
     fn codes_have_names() {
         assert_eq!((Language::French.member("DE"), Language::English.member("OPCW")), ("Allemagne", "OPCW"));
         let id = "spiffe://fr.comity.example/operator/desk-1";
-        assert_eq!(Language::English.person(id), "desk-1 (operator)");
+        assert_eq!(Language::English.person(id), "desk-1 (desk officer)");
     }
 }

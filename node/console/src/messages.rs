@@ -6,5 +6,7 @@ pub(crate) mod node_warning;
 pub(crate) mod problem;
 pub(crate) mod refusals;
 #[cfg(test)]
+mod task_page_tests;
+#[cfg(test)]
 mod troubleshooting_tests;
 pub(crate) mod unverified;

@@ -52,7 +52,7 @@ texts! { struct Words {
         propre ordinateur.";
     name: "The customer’s name", "Nom du client";
     screen: "Prove the list and screen", "Vérifier la liste et filtrer";
-    proven: "The list is proven: its votes and the states’ signatures were checked just now.",
+    proven: "The list is verified: its votes and the states’ signatures were checked just now.",
         "La liste est authentique : ses votes et les signatures des États viennent d’être vérifiés.";
     found: "A possible match: a person must review it", "Une correspondance possible : à examiner par une personne";
     former: "a former entry, which has been delisted", "ancienne inscription, radiée de la liste";

@@ -1,4 +1,4 @@
-//! The files of a dossier, and their check. `docs/dossier-guide.md` has the format.
+//! The files of a dossier, and their check. `docs/spec/formats.md` has the format.
 //!
 //! The node makes the files and signs their hashes. So a verifier compares hashes only, and later versions may change the index.
 //! May use `comity-core`, but no files, clock or network.

@@ -43,7 +43,7 @@ impl Verdict {
         let mut facts = Facts::default();
         facts.add("Time", [format!("{}, by the clock of the computer that checked", time(&now))]);
         facts.add("Program", [concat!("comity ", env!("CARGO_PKG_VERSION"))]);
-        facts.add("Genesis", [genesis.document().name.clone(), format!("SHA-256 {}", genesis.federation())]);
+        facts.add("Founding file", [genesis.document().name.clone(), format!("SHA-256 {}", genesis.federation())]);
         facts.0.extend(Facts::of_fields(&self.checked).0);
         facts
     }
@@ -123,11 +123,11 @@ impl Report<'_> {
 
     fn entry(&self) -> ProvenEntry {
         let own = &self.signed.contents.entry.id;
-        let of_proof = format!("the dossier’s own proof, as of publication {}", self.proof.size);
+        let of_proof = format!("the dossier’s own proof, as of version {} of the list", self.proof.size);
         let latest = self.newer.unwrap_or(self.proof);
         let of_latest = match self.newer {
             Some(newer) => {
-                format!("the published list with which the dossier was compared, as of publication {}", newer.size)
+                format!("the published list with which the dossier was compared, in version {}", newer.size)
             }
             None => of_proof.clone(),
         };

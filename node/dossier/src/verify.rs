@@ -21,7 +21,7 @@ use crate::history::{ListHistory, sets_text};
 pub enum DossierFault {
     #[error("{file}: {problem}")]
     Malformed { file: &'static str, problem: String },
-    #[error("it is of another federation, {0}, than the genesis")]
+    #[error("it is of another coalition, {0}, than the founding file")]
     OtherFederation(Hex32),
     #[error("{0}: not the file that was signed")]
     Changed(String),

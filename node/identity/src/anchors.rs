@@ -25,7 +25,7 @@ pub struct MemberAnchors {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum InvalidTrust {
-    #[error("{member}: no root certificate; add its authority's certificate to the roster")]
+    #[error("{member}: no root certificate; add its authority's certificate to the member list")]
     NoRoots { member: MemberId },
     #[error("{member}: {count} root certificates; expected at most {max}, remove those that are no longer used", max = TrustStore::MAX_ROOTS)]
     TooManyRoots { member: MemberId, count: usize },

@@ -17,8 +17,9 @@ const NAME_MAX_CHARS: usize = 200;
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ChainError {
     #[error(
-        "no authority that the roster names for {member} has issued it. Its chain ends at the issuer \"{issuer}\": if that is an \
-         intermediate, append its certificate to the file; otherwise use a certificate that was issued under a root in the roster"
+        "no authority that the member list names for {member} has issued it. Its chain ends at the issuer \
+         \"{issuer}\": if that is an intermediate, append its certificate to the file; otherwise use a certificate \
+         that was issued under a root in the member list"
     )]
     UnknownIssuer { member: MemberId, issuer: String },
     #[error(

@@ -93,7 +93,8 @@ fn explain_alert(alert: AlertDescription) -> String {
             "the remote side refused our certificate as expired or not yet valid: issue a new one, and check the clocks on both sides"
         }
         A::UnknownCA => {
-            "the remote side refused our certificate, because it was not issued by a root that it trusts for our trust domain: check that our root is in its roster, and that this certificate was issued by it"
+            "the remote side refused our certificate, because it was not issued by a root that it trusts for our \
+             trust domain: check that our root is in its member list, and that this certificate was issued by it"
         }
         A::CertificateRequired => {
             "the remote side requires a certificate and got none: set one in the configuration or context"
@@ -151,7 +152,7 @@ fn explain_rustls(error: &rustls::Error) -> String {
             format!("the remote side's certificate was refused: {error}; it must be issued again, or check this clock")
         }
         E::InvalidCertificate(_) => {
-            format!("the remote side's certificate was refused: {error}; check the roster and who issued it")
+            format!("the remote side's certificate was refused: {error}; check the member list and who issued it")
         }
         other => format!("TLS failed: {other}; see the remote side's log for the reason"),
     }
@@ -195,7 +196,7 @@ mod tests {
         for (alert, part) in [
             (AlertDescription::CertificateExpired, "expired"),
             (AlertDescription::CertificateRevoked, "revoked"),
-            (AlertDescription::UnknownCA, "roster"),
+            (AlertDescription::UnknownCA, "member list"),
             (AlertDescription::CertificateRequired, "got none"),
             (AlertDescription::BadCertificate, "one URI"),
             (AlertDescription::AccessDenied, "operator port"),

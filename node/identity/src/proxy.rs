@@ -31,7 +31,8 @@ pub enum InvalidProxy {
     #[error("it contains a password: write http://USER@HOST:PORT, and put the password into a file of its own")]
     Password,
     #[error(
-        "`{0}`: expected a host as in the roster, without its port, or a domain with a dot before it, such as .ministry.example"
+        "`{0}`: expected a host as in the member list, without its port, or a domain with a dot before it, such as \
+         .ministry.example"
     )]
     Exception(String),
 }

@@ -31,15 +31,18 @@ pub enum RefusedCertificate {
     )]
     WrongPurpose,
     #[error(
-        "trust domain {trust_domain} is not in the roster: check the certificate and that both nodes have the same roster"
+        "trust domain {trust_domain} is not in the member list: check the certificate and that both nodes have the \
+         same member list"
     )]
     UnknownTrustDomain { trust_domain: TrustDomain },
     #[error(
-        "the certificate names trust domain {trust_domain} but was not issued by that member's authority: use one issued by a root in the roster"
+        "the certificate names trust domain {trust_domain} but was not issued by that member's authority: use one \
+         issued by a root in the member list"
     )]
     WrongIssuer { trust_domain: TrustDomain },
     #[error(
-        "the certificate names the authority of {trust_domain} but is not signed by it: use one issued by a root in the roster"
+        "the certificate names the authority of {trust_domain} but is not signed by it: use one issued by a root in \
+         the member list"
     )]
     BadSignature { trust_domain: TrustDomain },
     #[error(

@@ -279,8 +279,8 @@ async fn each_bad_client_is_refused_with_its_reason() {
     let stranger = authority("AU");
     let (de, node) = (&federation.de, Role::Node);
     for (shown, reason, told) in [
-        (credentials(&double, node, "a"), "certificate_bad_signature", "roster"),
-        (credentials(&stranger, node, "a"), "certificate_unknown_trust_domain", "roster"),
+        (credentials(&double, node, "a"), "certificate_bad_signature", "member list"),
+        (credentials(&stranger, node, "a"), "certificate_unknown_trust_domain", "member list"),
         (credentials_at(de, node, "a", days_from_now(-8)), "certificate_expired", "expired"),
         (credentials_at(de, node, "a", days_from_now(1)), "certificate_not_yet_valid", "not yet valid"),
         (credentials(de, Role::Operator, "desk-7"), "certificate_wrong_role", "denies access"),

@@ -234,7 +234,7 @@ impl fmt::Display for CaseOutcome {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}: ", self.name)?;
         let Some(found) = &self.found else {
-            return write!(f, "{} is in no roster: correct the case or admit the party", self.party);
+            return write!(f, "{} is in no member list: correct the case or admit the party", self.party);
         };
         if self.passed {
             return f.write_str("ok");

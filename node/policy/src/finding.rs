@@ -156,7 +156,8 @@ pub enum Note {
     Cedar { message: String, help: Option<String> },
     /// The `permit` is for all three actions, and its conditions are always true.
     #[error(
-        "permits every record of every tier that may be released at all: add a condition such as `when {{ resource.tier <= 3 }}`"
+        "permits every record of every classification level that may be released at all: add a condition such as \
+         `when {{ resource.tier <= 3 }}`"
     )]
     PermitsEverything,
     /// No policy is a `permit`.

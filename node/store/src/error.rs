@@ -3,9 +3,9 @@
 /// The database failed. Nothing was written.
 #[derive(Debug, thiserror::Error)]
 pub enum StoreError {
-    #[error("the national store's database failed: see whether its disk is full or broken, or its server down")]
+    #[error("the national database failed: see whether its disk is full or broken, or its server down")]
     Database(#[source] sqlx::Error),
-    #[error("column {column} holds something that comity did not write: restore the store from a backup")]
+    #[error("column {column} holds something that comity did not write: restore the database from a backup")]
     Corrupt { column: &'static str },
     #[error("{what} does not open with the key that it should have: it was changed by hand, or restored in part")]
     Sealed { what: &'static str },
@@ -18,24 +18,29 @@ pub enum StoreError {
     Forbidden { file: String },
     #[error("what the disk held after a failure could not be written anew yet: it is tried again with the next write")]
     Unsynced,
-    #[error("another node has taken the national store: this one writes nothing any more; stop it")]
+    #[error("another node has taken the national database: this one writes nothing any more; stop it")]
     LeaseLost,
     #[error(
-        "the national store lacks writes that it had acknowledged: nothing is written until the node has opened it again"
+        "the national database lacks writes that it had acknowledged: nothing is written until the node has \
+         opened it again"
     )]
     WentBack,
     #[error(
-        "the national store lacks writes that it had acknowledged, and the file last-write in data_dir cannot be written, so the next start \
-         may not know of it: put the newer store back, and repair that folder's disk"
+        "the national database lacks writes that it had acknowledged, and the file last-write in data_dir cannot be \
+         written, so the next start may not know of it: put the newer store back, and repair that folder's disk"
     )]
     WentBackUnnoted,
     #[error("the server is a standby, or is read-only: store.url must lead to the primary")]
     ReadOnlyServer,
-    #[error("the national store's server has {setting} = off, so that what it acknowledges can be lost: switch it on")]
+    #[error(
+        "the national database's server has {setting} = off, so that what it acknowledges can be lost: switch it on"
+    )]
     NotDurable { setting: &'static str },
     #[error("deleted data is still in national.db-wal, because something reads national.db: end that program")]
     StillInLog,
-    #[error("the list of erasures beside the national store cannot be written: see whether its disk is full or broken")]
+    #[error(
+        "the list of erasures beside the national database cannot be written: see whether its disk is full or broken"
+    )]
     Erasures,
     #[error("the system gave no random bytes")]
     Random,
@@ -52,7 +57,7 @@ impl StoreError {
 }
 
 /// What [`StoreError::Sealed`] names if a value needs a key of the store that is not in memory.
-pub(crate) const STORE_KEY: &str = "store key";
+pub(crate) const STORE_KEY: &str = "database key";
 
 impl From<sqlx::Error> for StoreError {
     fn from(error: sqlx::Error) -> Self {

@@ -402,7 +402,7 @@ async fn prepare(
     if again > 0 {
         tracing::warn!(
             records = again,
-            "the store is from a copy: what was taken back after that was made is taken back again"
+            "the database is from a copy: what was taken back after that was made is taken back again"
         );
     }
     rotation::finish(database, &sealer, key_file).await?;

@@ -28,7 +28,7 @@ async fn a_store_of_another_member_or_federation_is_refused_on_sqlite() {
     assert!(matches!(other, Err(OpenError::OtherMember { .. })), "{other:?}");
     let other = open_copy(&folder, member("FR"), Hex32([8; 32])).await.unwrap_err();
     assert!(matches!(other, OpenError::OtherFederation { .. }), "{other:?}");
-    assert!(other.to_string().contains("genesis"), "{other}");
+    assert!(other.to_string().contains("founding file"), "{other}");
     assert!(open_copy(&folder, member("FR"), FEDERATION).await.is_ok());
 }
 

@@ -11,13 +11,13 @@ use crate::error::StoreError;
 
 #[derive(Debug, thiserror::Error)]
 pub enum OpenError {
-    #[error("national store {path}: {source}")]
+    #[error("national database {path}: {source}")]
     File { path: PathBuf, source: std::io::Error },
-    #[error("national store {path} is in use by another process: stop that node first")]
+    #[error("national database {path} is in use by another process: stop that node first")]
     InUse { path: PathBuf },
-    #[error("another node has this national store and is alive: stop that node first")]
+    #[error("another node has this national database and is alive: stop that node first")]
     Leased,
-    #[error("the national store's server cannot be reached: see `[store]` in the configuration")]
+    #[error("the national database's server cannot be reached: see `[store]` in the configuration")]
     Connect(#[source] sqlx::Error),
     #[error(
         "store.url leads to a pooler that says `{said}`: with PgBouncer, set ignore_startup_parameters = extra_float_digits and pool_mode = \
@@ -25,18 +25,18 @@ pub enum OpenError {
     )]
     Pooler { said: String },
     #[error(
-        "store.url leads to a pooler that gives each transaction another connection: the store needs sessions of its own. With PgBouncer, set \
-         pool_mode = session for this database, or name the server itself"
+        "store.url leads to a pooler that gives each transaction another connection: the database needs sessions of \
+         its own. With PgBouncer, set pool_mode = session for this database, or name the server itself"
     )]
     SharedSessions,
     #[error(
-        "the national store's server has no certificate that store.url accepts: compare the server's with sslmode, \
+        "the national database's server has no certificate that store.url accepts: compare the server's with sslmode, \
          which is verify-full by default, with sslrootcert and with the host there. Unlike psql, the node needs a \
          certificate of X.509 version 3, with a subjectAltName and without the CA flag"
     )]
     Tls(#[source] Box<dyn std::error::Error + Send + Sync>),
     #[error(
-        "the national store was not migrated, because it would have {after} in place of {before}. It is unchanged: \
+        "the national database was not migrated, because it would have {after} in place of {before}. It is unchanged: \
          start the previous version, and report this"
     )]
     MigrationUndone { before: String, after: String },
@@ -47,18 +47,22 @@ pub enum OpenError {
     #[error(transparent)]
     Rotation(#[from] RotationError),
     #[error(
-        "this store was written by a preview of comity, before records were sealed: move it away and begin a new one; what was agreed comes back from the other members"
+        "this database was written by a preview of comity, before records were sealed: move it away and begin a new \
+         one; what was agreed comes back from the other members"
     )]
     Preview,
     #[error(
-        "the national store (`store.url`, or national.db in `data_dir`) belongs to member {found}, not {expected}: put {expected}'s own there. \
-         Where none is left, move this one away"
+        "the national database (`store.url`, or national.db in `data_dir`) belongs to member {found}, not {expected}: \
+         put {expected}'s own there. Where none is left, move this one away"
     )]
     OtherMember { found: MemberId, expected: MemberId },
-    #[error("this store belongs to federation {found}, not {expected}: the genesis file is not the one it began with")]
+    #[error(
+        "this database belongs to coalition {found}, not {expected}: the founding file is not the one it began with"
+    )]
     OtherFederation { found: Hex32, expected: Hex32 },
     #[error(
-        "this store has schema version {found}, and this comity knows versions up to {known}: install the newer comity"
+        "this database has schema version {found}, and this comity knows versions up to {known}: install the \
+         newer comity"
     )]
     NewerSchema { found: i64, known: i64 },
     #[error(
@@ -66,33 +70,34 @@ pub enum OpenError {
          TO user, or in that database GRANT ALL ON SCHEMA public TO user"
     )]
     MayNotCreate(#[source] sqlx::Error),
-    #[error("the store's schema could not be brought up to date")]
+    #[error("the database's schema could not be brought up to date")]
     Schema(#[source] sqlx::migrate::MigrateError),
     #[error(
-        "national store {path} must be copied before its migration, which needs {needed_mb} MB on its disk, and {free_mb} MB are free: make \
-         room and start the node again"
+        "national database {path} must be copied before its migration, which needs {needed_mb} MB on its disk, and \
+         {free_mb} MB are free: make room and start the node again"
     )]
     NoRoomToMigrate { path: PathBuf, needed_mb: u64, free_mb: u64 },
     #[error(
-        "the national store could not be copied to {path} before its migration, and is unchanged: see whether its disk is full or broken, \
-         and start the node again"
+        "the national database could not be copied to {path} before its migration, and is unchanged: see whether its \
+         disk is full or broken, and start the node again"
     )]
     MigrationCopy { path: PathBuf, source: std::io::Error },
     #[error(
-        "the migration of the national store has stopped: remove the cause, such as a full disk, and start the node again, which continues \
-         it. {copy} is the store as it was before"
+        "the migration of the national database has stopped: remove the cause, such as a full disk, and start the \
+         node again, which continues it. {copy} is the database as it was before"
     )]
     MigrationFailed { copy: PathBuf, source: Box<OpenError> },
     #[error(
-        "the national store is not sound after its migration: {problem}. {copy} is the store as it was before: delete the store's -wal and \
-         -shm files, move the copy into the store's place, and start the node again. If you have replaced the store on purpose, delete the copy"
+        "the national database is not sound after its migration: {problem}. {copy} is the database as it was before: \
+         delete the database's -wal and -shm files, move the copy into the database's place, and start the node \
+         again. If you have replaced the database on purpose, delete the copy"
     )]
     MigrationUnsound { copy: PathBuf, problem: String },
-    #[error("national store {path} was never used: start the node first")]
+    #[error("national database {path} was never used: start the node first")]
     Unused { path: PathBuf },
     #[error(
-        "national store {path} stays busy, because another program has a transaction open or the node is being upgraded: end that program or \
-         wait, and try again"
+        "national database {path} stays busy, because another program has a transaction open or the node is being \
+         upgraded: end that program or wait, and try again"
     )]
     Busy { path: PathBuf },
     #[error(transparent)]

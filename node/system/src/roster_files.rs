@@ -18,7 +18,7 @@ const ROW_MAX_BYTES: u64 = 256 * 1024;
 pub enum RosterFileError {
     #[error(transparent)]
     Unreadable(#[from] Unreadable),
-    #[error("{}: not a genesis file", path.display())]
+    #[error("{}: not a founding file", path.display())]
     Genesis { path: PathBuf, violations: Violations },
     #[error("{}: not a member.json", path.display())]
     Row { path: PathBuf, problem: InvalidJson },

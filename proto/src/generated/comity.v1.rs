@@ -3723,7 +3723,7 @@ pub struct LogReadersReportRequest {
     /// The partner's record whose readers are reported.
     #[prost(string, tag = "1")]
     pub record: ::prost::alloc::string::String,
-    /// In hexadecimal (docs/readers.md).
+    /// In hexadecimal (docs/spec/formats.md).
     #[prost(string, tag = "2")]
     pub report_sha256: ::prost::alloc::string::String,
     /// The same request with the same id is done once. At most 64 characters.
@@ -4060,7 +4060,7 @@ pub mod audit_service_client {
                 .insert(GrpcMethod::new("comity.v1.AuditService", "ListAuditedTitles"));
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
-        /// A part of the log as a file that can be verified offline (docs/access-bundle.md), in pieces.
+        /// A part of the log as a file that can be verified offline (docs/spec/access-bundle.md), in pieces.
         pub async fn export_access_log(
             &mut self,
             request: impl tonic::IntoRequest<super::ExportAccessLogRequest>,
@@ -4284,7 +4284,7 @@ pub mod audit_service_server {
             >
             + std::marker::Send
             + 'static;
-        /// A part of the log as a file that can be verified offline (docs/access-bundle.md), in pieces.
+        /// A part of the log as a file that can be verified offline (docs/spec/access-bundle.md), in pieces.
         async fn export_access_log(
             &self,
             request: tonic::Request<super::ExportAccessLogRequest>,

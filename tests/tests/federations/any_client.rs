@@ -1,4 +1,4 @@
-//! A standard gRPC client can call a node. The tests run the examples of `docs/writing-a-client.md` unchanged.
+//! A standard gRPC client can call a node. The tests run the examples of `docs/how-to/write-client.md` unchanged.
 
 use std::ffi::OsString;
 use std::fs;
@@ -12,7 +12,7 @@ use comity_demo::federation::Host;
 use comity_testkit::{Need, need, wait_until};
 
 fn page() -> String {
-    fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/writing-a-client.md")).unwrap()
+    fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/how-to/write-client.md")).unwrap()
 }
 
 /// The page's first code block in this language.

@@ -104,7 +104,7 @@ async fn bundles_are_verified_and_reconciled_without_any_node() {
         assert_eq!((&proved["proven"], &proved["witnessed"]), (&true.into(), &true.into()), "{bundle}: {proved}");
     }
     let told = setup.read("CA", Operator, &verify(&fr, &genesis)).await;
-    assert!(told.contains("cosigned by") && told.contains("CA, DE: 2 of 2 others, 2 are needed"), "{told}");
+    assert!(told.contains("countersigners") && told.contains("CA, DE: 2 of 2 others, 2 are needed"), "{told}");
     let against = [verify(&fr, &genesis), vec!["--against", &old]].concat();
     let proved = setup.ok("CA", Operator, &against).await;
     assert!(proved["continues"].as_array().is_some_and(|c| !c.is_empty()), "{proved}");
@@ -139,14 +139,14 @@ async fn assert_tampering_is_refused(setup: &Setup, bundle: &str, genesis: &str)
     let mut changed = bytes.clone();
     let at_word = find("desk-1");
     changed[at_word + 5] = b'8';
-    wrong(&changed, &["NOT PROVEN", "EDIT: leaf "]).await;
+    wrong(&changed, &["NOT PROVEN", "EDIT: log entry "]).await;
     wrong(&bytes[..bytes.len() - 1], &["CUT SHORT"]).await;
     wrong(&[&bytes, b"more".as_slice()].concat(), &["something follows"]).await;
     wrong(b"{\"format\":\"comity-list-export/1\"}", &["not an access bundle"]).await;
     let federation = find("federation ") + 11;
     let mut other = bytes.clone();
     other[federation..federation + 64].copy_from_slice(&[b'a'; 64]);
-    wrong(&other, &["of federation aaaa"]).await;
+    wrong(&other, &["of coalition aaaa"]).await;
     let mut origin = bytes.clone();
     let at_origin = find("fr.comity.example/access-log/1\n");
     origin[at_origin..at_origin + 2].copy_from_slice(b"de");

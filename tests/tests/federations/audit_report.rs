@@ -36,7 +36,7 @@ fn sums(report: &Value) -> BTreeMap<String, u64> {
     sums
 }
 
-/// The same, counted from the records as `docs/access-log.md` describes it.
+/// The same, counted from the records as `docs/reference/access-log.md` describes it.
 fn counted(records: &[AccessRecord]) -> BTreeMap<String, u64> {
     let mut sums = BTreeMap::new();
     let is_policy_or_table = |it: &AccessedResource| it.resource == "policy/DE" || it.resource == "people";

@@ -196,7 +196,7 @@ async fn following_the_log_shows_each_new_record_once_across_a_restart() {
     let told = tokio::task::spawn_blocking(|| follower.wait_with_output()).await.unwrap().unwrap();
     let (out, err) = (String::from_utf8(told.stdout).unwrap(), String::from_utf8(told.stderr).unwrap());
     assert!(told.status.success(), "{err}");
-    assert!(err.contains("following from leaf ") && err.contains("connecting again from leaf "), "{err}");
+    assert!(err.contains("following from log entry ") && err.contains("connecting again from log entry "), "{err}");
     let followed: Vec<Value> = out.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
     let drafted = log(&setup, &["--action", "RecordService/*", "--oldest-first"]).await;
     assert_eq!(drafted.len(), 7);
@@ -386,7 +386,7 @@ async fn each_planted_anomaly_is_found_by_its_rule() {
     refusals.reverse();
     assert_eq!(denied[0]["leaves"], serde_json::json!(refusals));
     let page = setup.read("FR", Auditor, &["audit", "anomalies", "--rules", &rules]).await;
-    assert!(page.contains("denial_run  ") && page.contains("  leaves  "), "{page}");
+    assert!(page.contains("denial_run  ") && page.contains("  log entries  "), "{page}");
     // Only auditors can see findings. Rules that are switched off find nothing.
     setup.refused(Exit::RoleMayNot, "FR", Approver, &["audit", "anomalies"], &["auditor"]).await;
     let off = ["first_time_reader", "out_of_hours", "denial_run", "mass_export", "policy_change_then_reads"];

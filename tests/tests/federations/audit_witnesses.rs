@@ -158,7 +158,7 @@ async fn a_log_that_was_rolled_back_serves_nothing_until_its_loss_is_declared() 
     let reason = "the disk of the 14th failed";
     let asked =
         setup.approved("FR", Role::Admin, &["node", "restore", "--declare-loss", "--reason", reason, "--yes"]).await;
-    assert!(asked["outcome"].as_str().unwrap().contains("incarnation 2"), "{asked}");
+    assert!(asked["outcome"].as_str().unwrap().contains("access log number 2"), "{asked}");
     setup.federation.wait_serving(FR, PATIENCE).await.unwrap();
     let log = setup.ok("FR", Role::Auditor, &["audit", "log", "--action", "declare loss"]).await;
     let leaf = &log["records"][0];
@@ -246,7 +246,10 @@ async fn a_restore_undoes_no_refusal_and_a_new_member_does_not_enlarge_the_loss(
     })
     .await;
     let summary = declared["summary"].as_str().unwrap();
-    assert!(summary.contains("JP") && summary.contains("leaves ") && !summary.contains("leaves 0 "), "{summary}");
+    assert!(
+        summary.contains("JP") && summary.contains("log entries ") && !summary.contains("log entries 0 "),
+        "{summary}"
+    );
 }
 
 async fn until_all_three_have(setup: &Setup, leaves: u64) {

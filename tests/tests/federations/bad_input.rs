@@ -87,7 +87,7 @@ async fn invalid_commands_are_refused_by_every_node() {
         ("another member's key", vote("DE", 4).sign(&key("CA", "decision")).to_bytes()),
         ("the node key", vote("DE", 5).sign(&key("DE", "node")).to_bytes()),
         ("a bad signature", bent.to_bytes()),
-        ("another federation", other_federation.sign(&key("DE", "decision")).to_bytes()),
+        ("another coalition", other_federation.sign(&key("DE", "decision")).to_bytes()),
         ("twice", vote("FR", 6).sign(&key("FR", "decision")).to_bytes()),
         ("no envelope", b"{}".to_vec()),
     ];
@@ -198,7 +198,7 @@ async fn a_node_serves_with_a_policy_changed_by_hand_but_not_with_another_genesi
     std::fs::write(host.folder.join("genesis.json"), genesis.replace("Test Partnership", "Other Partnership")).unwrap();
     setup.federation.spawn(0).unwrap();
     let error = setup.federation.wait_serving(0, PATIENCE).await.unwrap_err().to_string();
-    assert!(error.contains("federation") && error.contains("genesis"), "{error}");
+    assert!(error.contains("coalition") && error.contains("founding file"), "{error}");
     // With an empty store it starts, and its peers tell it that it belongs to another federation.
     std::fs::rename(host.folder.join("data"), host.folder.join("data.old")).unwrap();
     std::fs::remove_file(&applied).unwrap();
@@ -208,7 +208,7 @@ async fn a_node_serves_with_a_policy_changed_by_hand_but_not_with_another_genesi
     assert!(waited.is_err(), "{log}");
     let waited = waited.unwrap_err().to_string();
     assert!(waited.contains("was not ready"), "{waited}");
-    assert!(log.contains("federation"), "{log}");
+    assert!(log.contains("coalition"), "{log}");
     setup.federation.kill(0);
     // The others were not affected.
     setup.ok("DE", Role::Operator, &["list", "status"]).await;

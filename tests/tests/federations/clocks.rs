@@ -86,5 +86,5 @@ async fn a_majority_that_pushes_list_time_ahead_is_reported_by_the_others() {
     })
     .await;
     let said = warning(&setup, "CA", "LIST_TIME_AHEAD").await;
-    assert!(said.starts_with("list time is 24 h ahead of this node's clock"), "{said}");
+    assert!(said.starts_with("confirmed time is 24 h ahead of this node's clock"), "{said}");
 }

@@ -12,7 +12,7 @@ fn the_demo_runs_to_its_end_and_leaves_nothing_behind() {
         Command::new(COMITY).args(["demo", "--once", "--keep"]).arg(&keep).stdin(Stdio::null()).output().unwrap();
     let told = String::from_utf8_lossy(&output.stderr);
     assert!(output.status.success(), "{told}");
-    for word in ["CW-2", "agreed", "exit code 8", "Germany's node pulled it"] {
+    for word in ["CW-2", "confirmed", "exit code 8", "Germany's node pulled it"] {
         assert!(told.contains(word), "{word} in:\n{told}");
     }
     // No node of this federation is still running. Each would have its configuration's path on its command line.

@@ -274,7 +274,7 @@ async fn faults_of_partners_and_databases_are_named() {
     wait_until("the node's own warning", async || de.find("warning node FILE_REFUSED", "")).await;
 
     setup.federation.stop(setup.host_of("FR"), PATIENCE).await;
-    fr.finds("ok database", "the store's key opens it");
+    fr.finds("ok database", "the database key opens it");
     // Damage to a page is harmless while the write-ahead log has a newer one.
     for name in ["data/national.db", "data/consensus.db"] {
         let mut database = SqliteConnectOptions::new().filename(fr.0.join(name)).connect().await.unwrap();
@@ -287,7 +287,7 @@ async fn faults_of_partners_and_databases_are_named() {
     let aside = fr.0.join("store.key.aside");
     fs::rename(&key, &aside).unwrap();
     let fix = fr.finds("failed database", "is missing")["fix"].to_string();
-    assert!(fix.contains("--store-only") && fix.contains("the store stays"), "{fix}");
+    assert!(fix.contains("--store-only") && fix.contains("the database stays"), "{fix}");
     fs::rename(&aside, &key).unwrap();
     fr.finds_after("data/national.db", remove, "failed database", "missing or empty");
     let open = |path: &Path| fs::OpenOptions::new().write(true).open(path).unwrap();
@@ -301,8 +301,8 @@ async fn faults_of_partners_and_databases_are_named() {
     fr.fixes("failed database", "checkpoints.db");
     fr.finds("ok database", "");
     // Each of these makes it another genesis, for which the stored roster does not count.
-    fr.finds_after("genesis.json", append(" "), "failed database", "federation");
-    fr.finds_after("genesis.json", append(" "), "warning partner CA", "another genesis");
+    fr.finds_after("genesis.json", append(" "), "failed database", "coalition");
+    fr.finds_after("genesis.json", append(" "), "warning partner CA", "another founding file");
     fr.finds_after(
         "genesis.json",
         replace(&germany.peer, &canada.operator),

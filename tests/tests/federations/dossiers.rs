@@ -198,7 +198,7 @@ async fn a_dossier_has_what_was_approved_and_is_proven_until_its_key_is_revoked(
     every_change_is_found(&setup, &verify, &written).await;
     let other = concat!(env!("CARGO_MANIFEST_DIR"), "/../cli/publish/tests/editions/genesis.json");
     setup
-        .refused(Exit::VerificationFailed, "CA", Operator, &[&verify[..4], &[other]].concat(), &["another federation"])
+        .refused(Exit::VerificationFailed, "CA", Operator, &[&verify[..4], &[other]].concat(), &["another coalition"])
         .await;
 
     // No partner has it, so only the dossier makes it a case for a recall.

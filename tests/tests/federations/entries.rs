@@ -87,7 +87,7 @@ async fn an_entrys_history_shows_amendments_measures_and_reviews() {
     assert_eq!(same.exit, Exit::Ok, "{}{}", same.out, same.err);
     let all = setup.ok("CA", Operator, &["list", "diff", "@0", "@agreed"]).await;
     assert_eq!(all["added"][0]["entry"], entry.as_str());
-    setup.refused(Exit::NotFound, "CA", Operator, &["list", "diff", "@0", "@1000"], &["leaves"]).await;
+    setup.refused(Exit::NotFound, "CA", Operator, &["list", "diff", "@0", "@1000"], &["newest version"]).await;
     setup.verified("CA").await;
 }
 

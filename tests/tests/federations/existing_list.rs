@@ -1,4 +1,4 @@
-//! The steps of docs/existing-list.md on the published official lists: five members list the network of Syria's Scientific Studies
+//! The steps of docs/how-to/bring-existing-list.md on the published official lists: five members list the network of Syria's Scientific Studies
 //! and Research Center, each with its own measures, in a few commands.
 #![allow(clippy::print_stderr, reason = "the test prints the commands that it counts")]
 

@@ -118,9 +118,9 @@ async fn a_damaged_or_foreign_roster_file_is_ignored_and_rewritten() {
     let whole = fs::read_to_string(&file).unwrap();
     assert!(whole.contains(&name), "{whole}");
     for (written, says) in [
-        (whole[..whole.len() / 2].to_owned(), "not a roster that this software wrote"),
-        (String::new(), "not a roster that this software wrote"),
-        (whole.replace(&name, &"0".repeat(name.len())), "it is of federation 0000"),
+        (whole[..whole.len() / 2].to_owned(), "not a member list that this software wrote"),
+        (String::new(), "not a member list that this software wrote"),
+        (whole.replace(&name, &"0".repeat(name.len())), "it is of coalition 0000"),
     ] {
         fs::write(&file, written).unwrap();
         setup.federation.spawn(fr).unwrap();

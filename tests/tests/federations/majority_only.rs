@@ -37,7 +37,10 @@ async fn assert_statuses_warn(setup: &Setup) {
     let status = until_stalled(setup, true, 3).await;
     assert!(status["warnings"].as_array().unwrap().iter().any(|warning| warning["reason"] == "NOT_AGREED"), "{status}");
     for noun in ["node", "list"] {
-        let says = ["3 of 5 reachable; needed: 3 to decide, 4 to agree", "nothing has been agreed since 20"];
+        let says = [
+            "3 of 5 reachable; needed: 3 to decide, 4 to publish",
+            "nothing has been confirmed for publication since 20",
+        ];
         wait_until("the status in words", async || {
             let page = flat(&setup.read("FR", Operator, &[noun, "status"]).await);
             if says.iter().all(|words| page.contains(words)) { Ok(()) } else { Err(page) }
@@ -102,7 +105,7 @@ async fn an_annulled_name_leaves_the_site_and_a_lost_member_comes_back() {
     setup.run("FR", Operator, &["list", "export", "--commands", "-O", &export]).await;
     for file in [&site, &export] {
         let verified = setup.read("FR", Operator, &["list", "verify", file, "--genesis", &genesis]).await;
-        assert!(verified.contains(&format!("{mistaken}: withheld, not yet agreed")), "{verified}");
+        assert!(verified.contains(&format!("{mistaken}: withheld, not yet confirmed")), "{verified}");
         let found = ["orlante", "dravenne", "namesake", "halden"].map(|word| files_with(Path::new(file), word) > 0);
         assert_eq!(found, [false, false, false, true], "{file}");
     }

@@ -57,7 +57,7 @@ async fn the_set_that_was_shown_is_decided_and_another_member_takes_it_over() {
     let shown = setup.ok("FR", Operator, &accept).await;
     assert_eq!(outcomes(&shown["pairs"]), ["new"; 3]);
     import(&setup, "FR", "au-dfat", 4).await;
-    setup.refused(Exit::Conflict, "FR", Operator, &confirmed(&accept, &shown), &["not the set that was shown"]).await;
+    setup.refused(Exit::Conflict, "FR", Operator, &confirmed(&accept, &shown), &["not the batch that was shown"]).await;
     assert_eq!(decided(&setup, "FR").await, 0);
     let shown = setup.ok("FR", Operator, &accept).await;
     assert_eq!(setup.ok("FR", Operator, &confirmed(&accept, &shown)).await["is_stored"], true);

@@ -42,6 +42,13 @@ fn metric_names(text: &str) -> BTreeSet<&str> {
         .collect()
 }
 
+/// The manual's table: each metric of a scrape with its help text.
+fn table_of_metrics(scraped: &str) -> String {
+    let described = scraped.lines().filter_map(|line| line.strip_prefix("# HELP ")?.split_once(' '));
+    let rows: String = described.map(|(name, help)| format!("| `{name}` | {help} |\n")).collect();
+    format!("\n| metric | value |\n|---|---|\n{rows}")
+}
+
 #[test]
 #[ignore = "needs promtool"]
 fn promtool_accepts_the_alert_rules_and_their_tests() {
@@ -81,10 +88,9 @@ async fn prometheus_scrapes_a_node_and_learns_only_what_the_manual_lists() {
     })
     .await;
 
-    // INVARIANT: a new metric must be added to the manual, which says what a scrape must not show.
-    let [manual, rules] =
-        ["docs/monitoring.md", "deploy/alerts.yml"].map(|path| fs::read_to_string(in_checkout(path)).unwrap());
-    assert_eq!(metric_names(&scraped), metric_names(&manual));
+    // INVARIANT: a new metric must get into the manual, which says what a scrape must not show.
+    comity_testkit::assert_generated("reference/metrics.md", &table_of_metrics(&scraped));
+    let rules = fs::read_to_string(in_checkout("deploy/alerts.yml")).unwrap();
     assert!(metric_names(&rules).is_subset(&metric_names(&scraped)));
     assert!(scraped.lines().all(|line| line.starts_with('#') || line.starts_with("comity_")), "{scraped}");
     let accesses = setup.ok("FR", Auditor, &["audit", "log"]).await.to_string();

@@ -81,7 +81,7 @@ async fn people_are_notified_once_and_without_details() {
     script(&tell, KEEPS);
     assert!(node_command(&setup, "FR", &["config", "check"], &[]).status.success());
 
-    // An administrator sends a test message: by name, as in docs/operation.md, and by role and name.
+    // An administrator sends a test message: by name, as in docs/how-to/notify-people.md, and by role and name.
     for (to, sent) in [("desk-2", 1), ("approver/desk-2", 2)] {
         let tried = node_command(&setup, "FR", &["notify", "test"], &["--to", to]);
         assert!(tried.status.success(), "{}", String::from_utf8_lossy(&tried.stderr));

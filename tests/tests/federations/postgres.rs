@@ -82,7 +82,7 @@ async fn a_node_waits_for_its_server_and_a_server_restart_fails_no_request() {
     put_store(&setup.federation.hosts[host].config(), &server.url()).unwrap();
     setup.federation.spawn(host).unwrap();
     setup
-        .until_local_status("FR", "waits for      the national store's server (store.url), which is unreachable")
+        .until_local_status("FR", "waits for      the national database's server (store.url), which is unreachable")
         .await;
     server.start().unwrap();
     setup.federation.start(crate::support::PATIENCE).await.unwrap();

@@ -1,5 +1,5 @@
 //! A proof has only one valid form. With more fields or another order of fields, both comity and the verifier that was
-//! written from `docs/proof.md` refuse it, even if the rest of the folder was changed to match.
+//! written from `docs/spec/proof.md` refuse it, even if the rest of the folder was changed to match.
 
 use std::fs;
 use std::process::Command;

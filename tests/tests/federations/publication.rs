@@ -30,7 +30,7 @@ async fn the_list_is_published_changed_and_published_again() {
     assert!(said.contains("PROVEN") && said.contains("9 files"), "{said}");
     let saved = setup.file("saved.json", &(fs::read_to_string(&genesis).unwrap() + "\r\n"));
     let with_saved = ["list", "verify", &shown, "--genesis", &saved];
-    setup.refused(Exit::VerificationFailed, "DE", Operator, &with_saved, &["the genesis was saved again"]).await;
+    setup.refused(Exit::VerificationFailed, "DE", Operator, &with_saved, &["the founding file was saved again"]).await;
 
     // More decisions: a measure, another entry, and its delisting as a mistaken identity.
     let act = ["--programme", "Chemical weapons", "--legal-act", "Act 1", "--from", "2026-11-01"];

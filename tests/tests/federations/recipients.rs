@@ -188,7 +188,7 @@ async fn a_recipients_people_decide_nothing_and_read_no_list() {
     let fr = setup.context("FR", Operator);
     setup.runner.until("everybody in step", &fr, &["node", "status"], in_step).await;
     let text = setup.read("OPCW", Operator, &["node", "status"]).await;
-    assert!(text.contains("has no vote and holds no list") && text.contains("that of the genesis"), "{text}");
+    assert!(text.contains("has no vote and holds no list") && text.contains("that of the founding file"), "{text}");
     assert!(!text.contains("none is known"), "{text}");
 
     // The members need neither its vote, its signature nor its clock.
@@ -210,7 +210,7 @@ async fn a_recipient_joins_by_invitation_and_receives() {
     let row = opcw.row().await;
     let waits = opcw.until(&["node", "status"], |_| true).await;
     assert_eq!(waits["recipient"], true);
-    assert!(waits["commands"].as_u64().unwrap() > 0, "its roster is that of the invitation: {waits}");
+    assert!(waits["commands"].as_u64().unwrap() > 0, "its member list is that of the invitation: {waits}");
 
     let admit = ["member", "admit", row.as_str(), "--statement", "It investigates."];
     let ballot = setup.moved("FR", &admit).await;

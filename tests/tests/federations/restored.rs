@@ -225,7 +225,7 @@ async fn after_a_recovery_a_partner_holds_what_is_allowed_and_lost_records_are_r
     // One by one, then all at once.
     approved(&joined, &["recall", "start", &gone[0].to_string(), "--reason", "A source is at risk.", "--yes"]).await;
     until_held(&setup, &names(&[&allowed, &gone[1..]])).await;
-    approved(&joined, &["recall", "start", "--lost", "--reason", "The store was lost.", "--yes"]).await;
+    approved(&joined, &["recall", "start", "--lost", "--reason", "The database was lost.", "--yes"]).await;
     until_held(&setup, &names(&[&allowed])).await;
     let answered = |s: &Value| s["parties"][0]["standing"] == "destroyed";
     joined.until(&["recall", "status", &gone[2].to_string()], answered).await;

@@ -155,7 +155,7 @@ async fn updates_continue_despite_a_stalled_connection_or_a_node_that_is_behind(
         .spawn();
     let _publishing = Running(publishing.unwrap());
     wait_until("the message that the node is behind", async || {
-        fs::read_to_string(&said).unwrap().contains("the folder is at position 999 already")
+        fs::read_to_string(&said).unwrap().contains("the folder is at version 999 already")
     })
     .await;
     fs::write(dir.join("index.json"), index).unwrap();

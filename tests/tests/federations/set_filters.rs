@@ -105,7 +105,7 @@ async fn filters_leave_out_a_higher_marking_a_deleted_row_and_a_struck_draft() {
     assert_eq!(texts(&items, "banner"), ["OFFICIAL"; 2]);
     setup.ok("FR", Approver, &["approve", "yes", approval, "--strike", &ids[1]]).await;
     assert_eq!(setup.ok("FR", Operator, &["proposal", "show", &ids[1]]).await["struck_from"], approval);
-    let both = [&secret, "an approver struck it"];
+    let both = [&secret, "an approver excluded it"];
     setup.refused(Exit::Conflict, "FR", Operator, &["proposal", "table", "--all-drafts"], &both).await;
 
     // The secret draft is now all that the filter finds.

@@ -98,7 +98,7 @@ fn a_founder_gets_the_system_layout_and_a_second_run_changes_nothing() {
         done(folder, &format!("comity pki init --member {member} --endpoint {}.example:7443", member.to_lowercase()));
     }
     let two = "comity member genesis pki/de/member.json pki/ca/member.json --name P -O two.json";
-    assert!(done(folder, two).contains("one lost machine ends the federation"));
+    assert!(done(folder, two).contains("one lost machine ends the coalition"));
     let name = |own: &str, file: &str| {
         done(folder, &format!("comity member genesis {own} pki/de/member.json pki/ca/member.json --name P -O {file}"));
         comity_core::values::canonical::Hex32(comity_core::sha256(&fs::read(folder.join(file)).unwrap())).to_string()
@@ -174,7 +174,7 @@ async fn a_new_member_and_a_replaced_node_get_the_system_layout() {
     // Beginning again, as the manual says.
     fs::remove_file(folder.join("jp/etc/comity/node.toml")).unwrap();
     let corrected = format!("{common} --root jp --join invite.json --member JP --endpoint 127.0.0.1:8 --recipient");
-    refused(&folder, &corrected, "begin again");
+    refused(&folder, &corrected, "start again");
     for left in ["safe/jp", "jp/var"] {
         fs::remove_dir_all(folder.join(left)).unwrap();
     }
@@ -339,7 +339,7 @@ async fn root_revokes_during_and_after_the_replacement_of_an_authority() {
     }
     rotate("--root safe/fr/ca.pem").await;
 
-    assert!(revoke("desk-1").contains("has left the roster"));
+    assert!(revoke("desk-1").contains("has left the member list"));
     done(folder, &format!("comity pki renew {as_root}"));
     fs::remove_file(folder.join("safe/fr/ca-former.key")).unwrap();
     assert!(revoke("legal-1").contains("in force at the node"));
@@ -396,10 +396,10 @@ async fn only_a_whole_dump_counts_as_a_restored_database_on_postgres() {
         refused(folder, &format!("comity-node doctor --config {CONFIG}"), "half loaded");
     }
     tool("pg_restore", &["--section", "post-data", "-d", &url, "store.dump"]);
-    assert!(done(folder, &restored).contains("has 1 record of yours, and the newest leaf"));
+    assert!(done(folder, &restored).contains("has 1 record of yours, and the newest entry"));
     let _node = start(folder, "behind").await;
     let declared = done(folder, &format!("{} node restore --declare-loss --reason Lost. --yes", as_person("ops-1")));
-    assert!(declared.contains("own records 1 within your clearance newest leaf 20"), "{declared}");
+    assert!(declared.contains("own records 1 within your clearance last log entry 20"), "{declared}");
 }
 
 /// The newest backup has a dump with one record, from the database at `own_url`.

@@ -49,9 +49,9 @@ async fn wrong_keys_are_reported_by_the_check_and_at_the_start() {
     for (what, text, words) in [
         ("exchanged", exchanged, ["keys.node", "fr/signing-decision.key", "belongs under keys.decision"]),
         (
-            "of another federation",
+            "of another coalition",
             right.replace("signing-node.key", "stranger.key"),
-            ["keys.node", "fr/stranger.key", "which the roster does not know"],
+            ["keys.node", "fr/stranger.key", "which the member list does not know"],
         ),
         (
             "the recovery key",

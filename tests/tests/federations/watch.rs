@@ -50,7 +50,7 @@ async fn a_watch_shows_every_leaf_once_despite_restarts() {
     let leaves: Vec<Value> = out.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
     let numbers: Vec<u64> = leaves.iter().map(|leaf| leaf["leaf"].as_u64().unwrap()).collect();
     assert_eq!(numbers, [0, 1, 2, 3, 4, 5], "{err}");
-    assert!(err.contains("connecting again from leaf "), "{err}");
+    assert!(err.contains("connecting again from log entry "), "{err}");
     assert!(leaves.iter().all(|leaf| leaf["agreed"] == true));
     // Watch from a given leaf on, with output for people.
     let rest = setup.read("DE", Operator, &["list", "watch", "--from", "4", "--limit", "2"]).await;

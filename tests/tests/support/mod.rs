@@ -372,8 +372,9 @@ impl Setup {
     /// A member votes yes.
     pub async fn vote(&self, member: &str, ballot: &str) {
         let operator = self.context(member, Role::Operator);
-        self.runner.until("the ballot", &operator, &["ballot", "show", ballot], |_| true).await;
-        self.approved(member, Role::Operator, &["ballot", "vote", ballot, "yes"]).await;
+        // The node may not know the ballot yet, or be without a quorum for a moment. People then ask again.
+        let asked = self.runner.until("the request", &operator, &["ballot", "vote", ballot, "yes"], |_| true).await;
+        self.approve(member, asked["id"].as_str().unwrap()).await;
     }
 }
 

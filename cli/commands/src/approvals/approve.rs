@@ -66,7 +66,7 @@ pub(crate) enum ApproveCommand {
     /// Show everything that an approver needs in order to decide
     ///
     /// More than 20 records come in pages. A decided approval shows the texts that were decided.
-    /// A batch (set) begins with a summary. Its texts follow in pages, first those that need attention.
+    /// A batch begins with a summary. Its texts follow in pages, first those that need attention.
     #[command(
         after_long_help = "Examples:\n  comity approve show A-7K3M9QXT\n  comity approve show A-7K3M9QXT --page 2"
     )]
@@ -331,7 +331,7 @@ fn why_not_approvable(approval: &Approval) -> Option<String> {
     }
     if let Some(choice) = details.voted_since {
         return Some(format!(
-            "Another vote of this member came first: {choice}. An operator replaces it by voting with --correct."
+            "Another vote of this member came first: {choice}. A desk officer replaces it by voting with --correct."
         ));
     }
     if let Some(caution) = approval.cautions.iter().find(|it| it.code.as_ref().is_some_and(CautionCode::prevents)) {
@@ -376,7 +376,7 @@ async fn approve(session: &mut Session<'_>, id: String, strike: &[String], yes: 
         return batch_decision::approve(session, &node, &approval, strike, yes).await;
     }
     if !strike.is_empty() {
-        let message = format!("approval {id} is not a set, so there is nothing to strike; nothing was approved");
+        let message = format!("approval {id} is not a batch, so there is nothing to exclude; nothing was approved");
         return Err(Failure::usage(message).next(format!("comity approve show {id}")));
     }
     let signature = approval

@@ -20,7 +20,7 @@ pub(crate) fn ensure_fits(count: usize, what: &str, next: &str) -> Result<(), Fa
     if count <= BatchAction::ITEMS_MAX {
         return Ok(());
     }
-    let message = format!("{count} {what}: a set has at most {}; nothing was done", BatchAction::ITEMS_MAX);
+    let message = format!("{count} {what}: a batch has at most {}; nothing was done", BatchAction::ITEMS_MAX);
     Err(Failure::error(message).next(next))
 }
 

@@ -65,8 +65,8 @@ pub(super) async fn run(
 
 pub(super) fn without_history(leaf: u64) -> String {
     format!(
-        "INCOMPLETE: keys and readers were not compared with the archives before leaf {leaf}: run  comity audit report \
-         --in FOLDER"
+        "INCOMPLETE: keys and readers were not compared with the archives before log entry {leaf}: run  comity \
+         audit report --in FOLDER"
     )
 }
 
@@ -101,7 +101,7 @@ fn page(found: &Anomalies, style: &Style) -> String {
         page.line(&format!("{}  {}", finding.rule, finding.in_words()));
         page.line(&format!("  from    {}", time_argument::format_local(finding.from.to_jiff())));
         page.line(&format!("  to      {}", time_argument::format_local(finding.to.to_jiff())));
-        page.line(&format!("  leaves  {}", leaves(finding)));
+        page.line(&format!("  log entries  {}", leaves(finding)));
     }
     if !found.new_keys.is_empty() {
         let (count, hidden) = (found.new_keys.len(), found.new_keys.len().saturating_sub(KEYS_SHOWN));
@@ -118,12 +118,13 @@ fn page(found: &Anomalies, style: &Style) -> String {
             ]
         };
         let rows = found.new_keys.iter().skip(hidden).map(row).collect();
-        page.table(&format!("New keys, which are no findings{more}"), ["WHO", "PORT", "KEY", "FIRST", "LEAF"], rows);
+        page.table(&format!("New keys, which are no findings{more}"), ["WHO", "PORT", "KEY", "FIRST", "ENTRY"], rows);
     }
     if !found.findings.is_empty() {
         page.line("");
         page.line(
-            "A finding is not an accusation. To see each leaf: comity audit log --oldest-first, with the times above.",
+            "A finding is not an accusation. To see each log entry: comity audit log --oldest-first, with the \
+             times above.",
         );
     }
     page.finish()
@@ -158,6 +159,6 @@ mod tests {
             page.starts_with("1 finding\n\ndenial_run  spiffe://fr.comity.example/operator/desk-1 was refused 40"),
             "{page}"
         );
-        assert!(page.contains("leaves  0, 1, 2, ") && page.contains(", 19 ... 39"), "{page}");
+        assert!(page.contains("log entries  0, 1, 2, ") && page.contains(", 19 ... 39"), "{page}");
     }
 }

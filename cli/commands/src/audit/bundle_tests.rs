@@ -92,7 +92,7 @@ async fn the_vectors_are_proven_and_continue_the_older_checkpoint() {
     for bundle in ["range.bundle", "middle.bundle"] {
         let (exit, output) = files.verify(bundle, &["--against", "older.checkpoint"]).await;
         assert_eq!(exit, Exit::Ok, "{}", output.err());
-        assert!(output.out().contains("older.checkpoint at 9 leaves"), "{}", output.out());
+        assert!(output.out().contains("older.checkpoint at 9 log entries"), "{}", output.out());
     }
     // A selection of leaves does not prove it, and the command says what to export instead.
     let (exit, output) = files.verify("selected.bundle", &["--against", "older.checkpoint"]).await;
@@ -123,7 +123,7 @@ async fn a_log_that_was_shortened_or_rewritten_does_not_continue_the_older_one()
     for (bundle, expected) in [("rewritten.bundle", "REWRITE"), ("short.bundle", "REMOVAL")] {
         let (exit, output) = files.verify(bundle, &["--against", "old.checkpoint"]).await;
         assert_eq!(exit, Exit::VerificationFailed, "{}", output.out());
-        assert!(output.err().contains(expected) && output.err().contains("30 leaves"), "{}", output.err());
+        assert!(output.err().contains(expected) && output.err().contains("30 log entries"), "{}", output.err());
     }
     // An older checkpoint must be signed by a party of the roster.
     files.file("old.checkpoint", b"fr.comity.example/access-log/1\n3\nAAAA\n\n\xe2\x80\x94 x AAAAAAA=\n");
@@ -201,16 +201,19 @@ async fn each_defect_of_a_bundle_has_its_message() {
     for (bytes, expected) in [
         (Vec::new(), "CUT SHORT: the bundle ends within its header"),
         (whole[..begin - 1].to_vec(), "CUT SHORT: the bundle ends within its header"),
-        (whole[..whole.len() / 2].to_vec(), "CUT SHORT: the bundle ends where leaf "),
+        (whole[..whole.len() / 2].to_vec(), "CUT SHORT: the bundle ends where log entry "),
         (endless, "expected an empty line, within the first 16384 bytes"),
-        (length, "leaf 0: its length says 4294967295 bytes"),
-        (last_nested.range(&files.federation, 0, 5, &[]), "leaf 4: no access record: "),
-        (log.range(&elsewhere, 0, 40, &[]), "the bundle is of federation "),
-        (over(&whole, b"leaves 0 40 40", b"leaves 0 41 41"), "a log of 40 leaves does not hold leaves 0 to 40"),
-        (note(log.head(&files.federation, 20, &others)), "a log of 20 leaves does not hold leaves 0 to 39"),
+        (length, "log entry 0: its length says 4294967295 bytes"),
+        (last_nested.range(&files.federation, 0, 5, &[]), "log entry 4: no access record: "),
+        (log.range(&elsewhere, 0, 40, &[]), "the bundle is of coalition "),
+        (
+            over(&whole, b"leaves 0 40 40", b"leaves 0 41 41"),
+            "a log of 40 log entries does not hold log entries 0 to 40",
+        ),
+        (note(log.head(&files.federation, 20, &others)), "a log of 20 log entries does not hold log entries 0 to 39"),
         (of_origin("fr.comity.example/public"), "origin `fr.comity.example/public`: expected that of an access log"),
         (of_origin("de.comity.example/access-log/1"), "not signed by a node key of DE"),
-        (of_origin("xx.example/access-log/1"), "xx.example is no party of this federation"),
+        (of_origin("xx.example/access-log/1"), "xx.example is no party of this coalition"),
     ] {
         files.file("bad.bundle", &bytes);
         let (exit, output) = files.verify("bad.bundle", &[]).await;
@@ -227,7 +230,7 @@ async fn each_defect_of_a_bundle_has_its_message() {
         .unwrap();
     let (exit, output) = files.verify("bad.bundle", &[]).await;
     assert_eq!(exit, Exit::VerificationFailed);
-    assert!(output.err().contains("something follows after the last leaf, 39"), "{}", output.err());
+    assert!(output.err().contains("something follows after the last log entry, 39"), "{}", output.err());
 }
 
 #[tokio::test]

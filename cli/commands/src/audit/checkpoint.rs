@@ -18,7 +18,9 @@ pub(crate) async fn run(session: &mut Session<'_>, out: Option<&Path>) -> Result
         Some(path) => {
             session.write_new(path, &note.to_bytes(), false)?;
             let size = note.checkpoint.size;
-            session.output.note(&format!("{}: the access log at {size} leaves, signature checked", path.display()));
+            session
+                .output
+                .note(&format!("{}: the access log at {size} log entries, signature checked", path.display()));
             session.output.note(&format!("next:  comity audit verify --against {}", path.display()));
             Ok(())
         }

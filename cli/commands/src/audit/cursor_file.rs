@@ -30,7 +30,7 @@ impl CursorFile {
         let log = format!("{} {}", node.genesis().federation(), node.member());
         let unusable = |problem: &dyn std::fmt::Display| {
             Failure::error(format!("{}: {problem}", path.display()))
-                .next("name another file with --cursor; a new one begins with the oldest leaf, or at --since")
+                .next("name another file with --cursor; a new one begins with the oldest log entry, or at --since")
         };
         let found = match std::fs::read(path) {
             Ok(bytes) => serde_json::from_slice(&bytes).map_err(|error| unusable(&format!("not a cursor: {error}")))?,
@@ -40,7 +40,7 @@ impl CursorFile {
             Err(error) => return Err(unusable(&error)),
         };
         if found.log != log {
-            return Err(unusable(&"it is the cursor of another member's log, or of another federation"));
+            return Err(unusable(&"it is the cursor of another member's log, or of another coalition"));
         }
         let file = Self { path: path.to_owned(), ..found };
         file.save().map(|()| file)

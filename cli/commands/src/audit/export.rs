@@ -92,13 +92,14 @@ pub(crate) async fn prove(
 
     let fetched = fetch(session, ExportSelection::Leaf(leaf), &[], out).await?;
     let Some((number, record)) = fetched.only.as_ref().filter(|(number, _)| *number == leaf) else {
-        return Err(Failure::error(format!("leaf {leaf}: the node returned another leaf")).next("comity audit verify"));
+        return Err(Failure::error(format!("log entry {leaf}: the node returned another log entry"))
+            .next("comity audit verify"));
     };
     let bundle = BundleView::new(&fetched.verified, &fetched.continued, &fetched.losses);
     let view = ProvenView { access: AccessView::new(*number, record), proof: bundle };
     session.output.show(&view, |style| {
         let mut page = Page::new(style);
-        page.heading(&format!("PROVEN: leaf {leaf} is in the access log"));
+        page.heading(&format!("PROVEN: log entry {leaf} is in the access log"));
         view.access.fields(&mut page);
         page.heading("proof");
         view.proof.fields(&mut page);
@@ -114,7 +115,8 @@ pub(crate) async fn prove(
 fn note_too_few(session: &mut Session<'_>, fetched: &FetchedBundle) {
     if !fetched.verified.attested.is_witnessed() {
         session.output.note(
-            "too few of the other members have cosigned this checkpoint so far: verify requires their cosignatures",
+            "too few of the other members have countersigned this checkpoint so far: verify requires their \
+             countersignatures",
         );
     }
 }
@@ -174,13 +176,14 @@ async fn fetch(
     let ReceivedBundle { verified, only, losses, file, archived } = received.all(export, sizes, file).await?;
     if archived > 0 {
         session.output.note(&format!(
-            "leaves before {archived} are archived and are not in this bundle: comity audit segments names the files, each a bundle of its own"
+            "log entries before {archived} are archived and are not in this bundle: comity audit segments names the \
+             files, each a bundle of its own"
         ));
     }
     let now = &verified.proven.header.note.checkpoint;
     if !is_one_leaf && now.size < head.checkpoint.size {
         session.output.note(&format!(
-            "leaves from {} on are left out: too few of the other members have cosigned them so far",
+            "log entries from {} on are left out: too few of the other members have countersigned them so far",
             now.size
         ));
     }

@@ -91,7 +91,7 @@ pub(super) async fn verified_files(session: &mut Session<'_>, paths: &[PathBuf])
 /// Returns the incarnation of the file's log.
 fn verify(path: &Path, what: &str, trust: &Trust) -> Result<u64, Failure> {
     let verified = bundle::verify(path, trust, Vec::new(), |_| {}).map_err(|problem| unproven(what, &problem))?;
-    let next = "comity audit export again, when its peers have cosigned";
+    let next = "comity audit export again, when its peers have countersigned";
     TrustOptions::default().expect_witnesses(what, &verified.attested, next)?;
     Ok(verified.attested.incarnation)
 }

@@ -41,10 +41,10 @@ pub(crate) struct LogOptions {
     #[arg(short, long)]
     follow: bool,
     /// With --follow, keep the position in this file, and go on from it after a restart or a restore of the node. A new
-    /// file begins with the oldest leaf, or at --since
+    /// file begins with the oldest log entry, or at --since
     #[arg(long, value_name = "FILE", requires = "follow")]
     cursor: Option<PathBuf>,
-    /// With --follow, split each leaf into numbered parts whose lines of JSON are below 8 kB
+    /// With --follow, split each log entry into numbered parts whose lines of JSON are below 8 kB
     #[arg(long, requires = "follow")]
     split: bool,
     /// With --follow, give up when the node has been unreachable for this long
@@ -132,7 +132,7 @@ async fn follow(session: &mut Session<'_>, options: LogOptions) -> Result<(), Fa
     .await
 }
 
-const HEADINGS: [&str; 7] = ["LEAF", "TIME", "WHO", "ACTION", "OUTCOME", "REASON", "TOUCHED"];
+const HEADINGS: [&str; 7] = ["ENTRY", "TIME", "WHO", "ACTION", "OUTCOME", "REASON", "TOUCHED"];
 /// The fixed column widths for streamed rows, in characters.
 const WIDTHS: [usize; 7] = [8, 25, 22, 32, 7, 14, 0];
 
@@ -231,8 +231,10 @@ mod tests {
     #[test]
     fn the_manual_has_every_field_of_a_line() {
         let line = serde_json::json!(parts::split(hostile())[0]);
+        let page = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/reference/access-log.md");
+        let page = std::fs::read_to_string(page).unwrap();
         for field in [&line, &line["touched"][0]].into_iter().flat_map(|it| it.as_object().unwrap().keys()) {
-            assert!(include_str!("../../../../docs/audit-review.md").contains(&format!("`{field}`")), "{field}");
+            assert!(page.contains(&format!("`{field}`")), "{field}");
         }
     }
 

@@ -56,7 +56,8 @@ pub(crate) fn run(
         let (domain, size) = (parse_log_origin(&note.checkpoint.origin), note.checkpoint.size);
         let whose = domain.map(|(domain, _)| domain.to_string()).unwrap_or_default();
         session.output.note(&format!(
-            "compared with no older checkpoint of {whose}: this does not show that the {size} leaves are consistent with an earlier state"
+            "compared with no older checkpoint of {whose}: this does not show that the {size} log entries are \
+             consistent with an earlier state"
         ));
     }
     Ok(())

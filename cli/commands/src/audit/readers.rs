@@ -69,7 +69,7 @@ pub(super) async fn run(session: &mut Session<'_>, options: ReadersOptions) -> R
         show(&mut page, "The file has numbers in place of the people", report, whose);
         if *has_later_accesses {
             page.line(
-                "  INCOMPLETE: it was read since then. Those accesses count once other members have cosigned them",
+                "  INCOMPLETE: it was read since then. Those accesses count once other members have countersigned them",
             );
         }
         page.finish()
@@ -93,7 +93,10 @@ pub(super) fn show(page: &mut Sections, title: &str, report: &ReadersReport, who
         page.line(&format!("The log of {party} has no reader"));
     }
     let root = crate::connection::wire::digits(&checkpoint.root.to_string());
-    page.line(&format!("  up to {until_day} (UTC): {} leaves of {}, root {root}", checkpoint.size, checkpoint.origin));
+    page.line(&format!(
+        "  up to {until_day} (UTC): {} log entries of {}, root {root}",
+        checkpoint.size, checkpoint.origin
+    ));
     if report.record.kind() == RecordKind::Proposal {
         page.line("  If it was adopted, those who read only its entry on the public list are not counted");
     }

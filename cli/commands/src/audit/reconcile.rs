@@ -49,7 +49,7 @@ pub(crate) fn run(
     session.output.show(&view, |style| page(style, &view))?;
     if exit_code && !view.agrees {
         return Err(Failure::new(Exit::Different, format!("the logs of {our} and {their} differ"))
-            .next("comity audit prove LEAF, at the node whose log has it; and ask the other member"));
+            .next("comity audit prove LOG ENTRY, at the node whose log has it; and ask the other member"));
     }
     Ok(())
 }
@@ -79,7 +79,8 @@ fn side(path: &Path, trust: &Trust, options: &TrustOptions, partner: MemberId) -
             side.covers(&verified.proven, at.and_then(Timestamp::from_micros));
         }
         Some(Irreconcilable::Leaf(InvalidBundle::Record { leaf, problem })) => {
-            let message = format!("{what}: leaf {leaf}, which was signed, is not a valid access record: {problem}");
+            let message =
+                format!("{what}: log entry {leaf}, which was signed, is not a valid access record: {problem}");
             return Err(Failure::new(Exit::VerificationFailed, message).next("comity audit verify BUNDLE"));
         }
         Some(problem) => {
@@ -121,8 +122,9 @@ fn page(style: &Style, view: &ReconciledView) -> String {
     if !view.agrees {
         for log in &view.restored {
             text.push_str(&format!(
-                "\nThe access log of {} was restored (incarnation {}): it lacks what it had recorded between its backup and the loss. \
-                 Differences in that period can be caused by the loss. comity audit verify, with a bundle of its whole log, names what was lost.",
+                "\nThe access log of {} was restored (log number {}): it lacks what it had recorded between its \
+                 backup and the loss. Differences in that period can be caused by the loss. comity audit verify, with \
+                 a bundle of its whole log, names what was lost.",
                 log.member, log.incarnation
             ));
         }
@@ -147,7 +149,7 @@ fn list(style: &Style, title: &str, items: &[ItemView]) -> String {
             root,
         ]
     });
-    let rows = table(style, &["NUMBER", "RECORD", "VIEW", "LEAF", "TIME", "PAGE"], rows.collect());
+    let rows = table(style, &["NUMBER", "RECORD", "VIEW", "ENTRY", "TIME", "PAGE"], rows.collect());
     let more = items.len().saturating_sub(SHOWN_MAX);
     let more = if more > 0 { format!("\nand {more} more: -o json has them") } else { String::new() };
     format!("\n{}{rows}{more}\n", page.finish())

@@ -117,16 +117,16 @@ pub(super) async fn sign_off(session: &mut Session<'_>, file: &Path, findings: &
     let signed = audit_report::sign_off(&node, &review).await.map_err(refused)?;
     session.output.show(&signed, |style| {
         let mut page = Page::new(style);
-        page.heading(&format!("signed off in leaf {}", signed.leaf));
+        page.heading(&format!("signed off in log entry {}", signed.leaf));
         page.field("period", period(review.since, review.until));
-        page.field("checkpoint", format!("{} of {}", counted(review.size, "leaf"), review.origin));
+        page.field("checkpoint", format!("{} of {}", counted(review.size, "log entry"), review.origin));
         page.field("SHA-256", review.report_sha256.to_string());
         page.finish()
     })?;
     if review.unread_archives {
         session.output.note(match signed.review.unread_archives {
-            true => "the leaf notes that archives of this period were not read",
-            false => "archives of this period were not read; this node's version cannot note that in the leaf",
+            true => "the log entry notes that archives of this period were not read",
+            false => "archives of this period were not read; this node's version cannot note that in the log entry",
         });
     }
     session.output.note(&format!("keep {}: the log has only its digest", file.display()));
@@ -188,14 +188,14 @@ fn page(report: &Report, style: &Style) -> String {
         let [one, other] = [&loss.declared_by, &loss.approved_by].map(|id| wire::short_id(&id.to_string()));
         vec![loss.leaf.to_string(), time(loss.at), format!("{one}, {other}"), loss.reason.clone()]
     });
-    list(&mut page, report, title(Section::Losses), &["LEAF", "TIME", "BY", "REASON"], losses);
+    list(&mut page, report, title(Section::Losses), &["ENTRY", "TIME", "BY", "REASON"], losses);
     let unfinished = report.unfinished.iter().map(|call| {
         let who = call.who.as_ref().map(|id| wire::short_id(&id.to_string())).unwrap_or_default();
         let about = call.about.first().cloned().unwrap_or_default();
         vec![call.leaf.to_string(), time(call.at), who, call.call.clone(), about]
     });
     if !report.unfinished.is_empty() {
-        list(&mut page, report, super::access::UNFINISHED, &["LEAF", "TIME", "WHO", "CALL", "ABOUT"], unfinished);
+        list(&mut page, report, super::access::UNFINISHED, &["ENTRY", "TIME", "WHO", "CALL", "ABOUT"], unfinished);
     }
     let (listed, new_readers) = report.anomalies.for_report();
     let findings = listed.iter().map(|it| vec![time(it.from), it.in_words()]);
@@ -230,7 +230,7 @@ const fn title(section: Section) -> &'static str {
         Section::Changes => "Changes of policies, people and keys",
         Section::Losses => "Declared losses",
         Section::Exports => "Exports, erasures and archiving",
-        Section::Leaves => "All leaves of the period",
+        Section::Leaves => "All log entries of the period",
     }
 }
 
@@ -252,7 +252,7 @@ fn leaves(page: &mut Sections, report: &Report) {
     let total = if report.complete { "total" } else { "total of those that were read; the rest is unknown" };
     let total = [total.to_owned(), String::new(), report.total_leaves.to_string()];
     let rows = report.leaves.iter().map(row).chain([total]).collect();
-    page.table(title(Section::Leaves), ["ACTION", "OUTCOME", "LEAVES"], rows);
+    page.table(title(Section::Leaves), ["ACTION", "OUTCOME", "ENTRIES"], rows);
 }
 
 /// What the figures rest on, and what they lack.
@@ -262,17 +262,17 @@ fn head(report: &Report) -> Vec<String> {
     let (missing, found) = (report.log.missing_archives.join(", "), &report.anomalies);
     let lost = match report.log.lost_leaves {
         None => String::new(),
-        Some(0) => " except for a declared loss of an unknown number of leaves".to_owned(),
-        Some(lost) => format!(" except for a declared loss ({} lost or unconfirmed)", counted(lost, "leaf")),
+        Some(0) => " except for a declared loss of an unknown number of log entries".to_owned(),
+        Some(lost) => format!(" except for a declared loss ({} lost or unconfirmed)", counted(lost, "log entry")),
     };
     let lines = [
         Some(match &report.log.problem {
-            None => format!("PROVEN{lost}: {} of {}", counted(size, "leaf"), report.log.origin),
+            None => format!("PROVEN{lost}: {} of {}", counted(size, "log entry"), report.log.origin),
             Some(problem) => format!("NOT PROVEN: {problem}"),
         }),
         Some(match cosigners.as_str() {
-            "" => format!("cosigned by nobody; {needed} are needed"),
-            _ => format!("cosigned by {cosigners}, for the first {cosigned_size}; {needed} are needed"),
+            "" => format!("countersigned by nobody; {needed} are needed"),
+            _ => format!("countersigned by {cosigners}, for the first {cosigned_size}; {needed} are needed"),
         }),
         Some(report.previous.as_ref().map_or_else(
             || "no review was signed off before".to_owned(),
@@ -280,17 +280,17 @@ fn head(report: &Report) -> Vec<String> {
         )),
         report.unread_archives.map(|it| {
             let before = it.before.map(|at| format!(" ({})", time(at))).unwrap_or_default();
-            format!("INCOMPLETE: archives before leaf {}{before} were not read: add  --in FOLDER", it.before_leaf)
+            format!("INCOMPLETE: archives before log entry {}{before} were not read: add  --in FOLDER", it.before_leaf)
         }),
         (!missing.is_empty()).then(|| format!("MISSING from the node's archive folder, or changed: {missing}")),
         (report.late > 0).then(|| {
             format!(
                 "also counted: {} written after the last report, with an earlier time",
-                counted(report.late, "leaf")
+                counted(report.late, "log entry")
             )
         }),
         (report.ahead > 0).then(|| {
-            let ahead = counted(report.ahead, "leaf");
+            let ahead = counted(report.ahead, "log entry");
             format!("NOT COUNTED: {ahead} with a time in the future. List them with  comity audit log --since 0s")
         }),
         (report.left_out + found.left_out + found.forgotten > 0)
@@ -310,7 +310,7 @@ fn list(page: &mut Sections, report: &Report, title: &str, headings: &[&str], ro
     }
     page.rows(title, headings, rows);
     if is_partial {
-        page.line("  unknown for the leaves that were not read");
+        page.line("  unknown for the log entries that were not read");
     }
     if more > 0 {
         page.line(&format!("  and {more} more: the JSON has all"));

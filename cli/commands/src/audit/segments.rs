@@ -13,7 +13,7 @@ pub(crate) async fn run(session: &mut Session<'_>) -> Result<(), Failure> {
     let view = SegmentsView { segments };
     session.output.show(&view, |style| segments_table(style, &view))?;
     session.output.note(match view.segments.is_empty() {
-        true => "none: all leaves are in the store",
+        true => "none: all log entries are in the database",
         false => "the files are on the node's machine; each can be verified offline: comity audit verify FILE",
     });
     Ok(())

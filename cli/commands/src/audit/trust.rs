@@ -26,18 +26,19 @@ use crate::connection::session::Session;
 use crate::list::{proven, proven_file};
 
 /// What to do about a bundle that too few cosigned.
-pub(crate) const EXPORT_AGAIN: &str = "comity audit export again, when its peers have cosigned; or --accept-uncosigned";
+pub(crate) const EXPORT_AGAIN: &str =
+    "comity audit export again, when its peers have countersigned; or --accept-uncosigned";
 
 /// Whose signatures count.
 #[derive(Debug, Clone, Default, Args)]
 pub(crate) struct TrustOptions {
-    /// The genesis that bundles are verified against [default: that of the context]
+    /// The founding file that bundles are verified against [default: that of the context]
     #[arg(long, value_name = "FILE")]
     genesis: Option<PathBuf>,
-    /// An exported list, verified first; needed if members joined, left or changed keys since the genesis
+    /// An exported list, verified first; needed if members joined, left or changed keys since the founding file
     #[arg(long, value_name = "FILE")]
     list: Option<PathBuf>,
-    /// Accept a checkpoint that too few other members have cosigned, relying on its own node's signature
+    /// Accept a checkpoint that too few other members have countersigned, relying on its own node's signature
     #[arg(long)]
     accept_uncosigned: bool,
 }
@@ -53,7 +54,7 @@ impl TrustOptions {
         if self.genesis.is_none() {
             return Ok(());
         }
-        Err(Failure::usage("--genesis is for a bundle: a node is verified by the genesis of its context")
+        Err(Failure::usage("--genesis is for a bundle: a node is verified by the founding file of its context")
             .next("comity audit verify BUNDLE --genesis FILE"))
     }
 
@@ -129,7 +130,7 @@ fn explain_failure(node: &Node, result: Result<VerifiedHeads, UnverifiedHeads>) 
         Err(UnverifiedHeads::NoList(error)) => Err(Failure::error(error)),
         Err(UnverifiedHeads::List(error)) => proven(Path::new("the node's list"), node.genesis(), Err(error)),
         Err(UnverifiedHeads::Signatures(WrongSignatures::TooFewCosigners(attested))) => {
-            let next = "comity audit witnesses, which shows who has not cosigned; or --accept-uncosigned";
+            let next = "comity audit witnesses, which shows who has not countersigned; or --accept-uncosigned";
             Err(too_few_cosigners("access log", &attested, next))
         }
         Err(error @ UnverifiedHeads::Signatures(_)) => {
@@ -141,8 +142,8 @@ fn explain_failure(node: &Node, result: Result<VerifiedHeads, UnverifiedHeads>) 
 
 fn too_few_cosigners(what: &str, attested: &Attested, next: &str) -> Failure {
     let message = format!(
-        "{what}: NOT PROVEN: {} of the {} other members cosigned this checkpoint, {} are needed: its own node could have \
-         rewritten the log",
+        "{what}: NOT PROVEN: {} of the {} other members countersigned this checkpoint, {} are needed: its own node \
+         could have rewritten the log",
         attested.cosigners.len(),
         attested.others,
         attested.needed

@@ -6,7 +6,7 @@ use crate::connection::session::Session;
 pub(super) fn note_archived(session: &mut Session<'_>, archived: u64) {
     if archived > 0 {
         session.output.note(&format!(
-            "archives with leaves before {archived} are not at the node, and are not searched: comity audit \
+            "archives with log entries before {archived} are not at the node, and are not searched: comity audit \
                  segments names the files, --in FILE searches one, or a folder of them"
         ));
     }

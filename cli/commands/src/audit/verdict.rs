@@ -95,7 +95,8 @@ impl LossView {
     /// Describes the loss in one line.
     pub(crate) fn line(&self) -> String {
         format!(
-            "leaves {} to {} of {} are lost or unconfirmed; its node names {} and {} as responsible, in leaf {}: {}",
+            "log entries {} to {} of {} are lost or unconfirmed; its node names {} and {} as responsible, in log \
+             entry {}: {}",
             self.first,
             self.last,
             self.origin,
@@ -159,7 +160,7 @@ impl BundleView {
         page.field("log", format!("{} of {}", self.origin, self.member));
         let leaves = match self.shape {
             Shape::Range => format!("{}: all from {} to {}", self.leaves, self.first_leaf, self.last_leaf),
-            Shape::Selected if self.first_leaf == self.last_leaf => format!("leaf {}", self.first_leaf),
+            Shape::Selected if self.first_leaf == self.last_leaf => format!("log entry {}", self.first_leaf),
             Shape::Selected => {
                 format!(
                     "{} selected from {} to {}, according to its exporter",
@@ -167,7 +168,7 @@ impl BundleView {
                 )
             }
         };
-        page.field("leaves", leaves);
+        page.field("log entries", leaves);
         if let Some((first, last)) = self.times {
             let (first, last) = (time_argument::local_core(first), time_argument::local_core(last));
             page.field("written", if self.leaves == 1 { first } else { format!("{first} to {last}") });
@@ -175,18 +176,18 @@ impl BundleView {
         if self.annexes_withheld > 0 {
             page.field(
                 "withheld",
-                format!("the reasons for the decisions of {}", counted(self.annexes_withheld, "leaf")),
+                format!("the reasons for the decisions of {}", counted(self.annexes_withheld, "log entry")),
             );
         }
-        page.field("checkpoint", format!("{} under root {}", counted(self.size, "leaf"), self.root));
+        page.field("checkpoint", format!("{} under root {}", counted(self.size, "log entry"), self.root));
         page.field("signed by", format!("the node key of {}", self.member));
         let names: Vec<&str> = self.cosigners.iter().map(|cosigner| cosigner.member.as_str()).collect();
         let names = if names.is_empty() { "nobody".to_owned() } else { names.join(", ") };
         let (found, others, needed) = (self.cosigners.len(), self.others, self.cosigners_needed);
-        page.field("cosigned by", format!("{names}: {found} of {others} others, {needed} are needed"));
+        page.field("countersigners", format!("{names}: {found} of {others} others, {needed} are needed"));
         page.fields(
             "consistent with",
-            self.continues.iter().map(|o| format!("{} at {}", o.source, counted(o.size, "leaf"))),
+            self.continues.iter().map(|o| format!("{} at {}", o.source, counted(o.size, "log entry"))),
         );
         page.fields("lost", self.losses.iter().map(LossView::line));
     }

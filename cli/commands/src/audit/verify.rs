@@ -70,7 +70,8 @@ pub(crate) async fn run(
     // The leaves are valid, but a changed search index could still hide some from `audit log`.
     if let Some(first) = faults_of(session, index).await?.first() {
         let message = format!(
-            "access log: NOT PROVEN: INDEX: the leaves match the checkpoint, but the node's search index does not match the leaves: {first}"
+            "access log: NOT PROVEN: INDEX: the log entries match the checkpoint, but the node's search index does \
+             not match the log entries: {first}"
         );
         return Err(Failure::new(Exit::VerificationFailed, message)
             .next("comity audit log, without filters: searches may miss or misplace records"));
@@ -131,7 +132,7 @@ fn expect_archives(segments: &[ArchivedSegment]) -> Result<(), Failure> {
     }
     let message = format!(
         "access log: NOT PROVEN: MISSING: {} in files that are missing from the node's archive folder, or were changed: {}",
-        counted(leaves, "leaf"),
+        counted(leaves, "log entry"),
         names.join(", ")
     );
     Err(Failure::new(Exit::VerificationFailed, message)
@@ -161,7 +162,7 @@ pub(crate) fn progress(session: &Session<'_>, leaves: u64) -> ProgressBar {
     if !session.output.can_draw_progress() {
         return ProgressBar::hidden();
     }
-    let style = ProgressStyle::with_template("{bar:40} {human_pos}/{human_len} leaves, {eta} to go");
+    let style = ProgressStyle::with_template("{bar:40} {human_pos}/{human_len} log entries, {eta} to go");
     let bar = ProgressBar::with_draw_target(Some(leaves), ProgressDrawTarget::stderr());
     bar.with_style(style.unwrap_or_else(|_| ProgressStyle::default_bar()))
 }
@@ -214,20 +215,24 @@ impl VerifiedView {
         let what = match (self.archived, self.losses.is_empty()) {
             (0, true) => "PROVEN: the access log is complete and unchanged",
             (_, true) => {
-                "PROVEN for the leaves at the node: nothing was changed; verify the archived leaves in their files"
+                "PROVEN for the log entries at the node: nothing was changed; verify the archived log entries in \
+                 their files"
             }
-            (_, false) => "PROVEN except for the leaves that its node declares as lost, which cannot be verified",
+            (_, false) => "PROVEN except for the log entries that its node declares as lost, which cannot be verified",
         };
         // The node could have rewritten the leaves that are not cosigned yet.
         let alone = self.cosigned.as_ref().map_or(self.size, |cosigned| self.size - cosigned.size.min(self.size));
         page.heading(&match alone {
             0 => what.to_owned(),
             _ => {
-                format!("{what}; the last {alone} of {} are signed only by the node itself", counted(self.size, "leaf"))
+                format!(
+                    "{what}; the last {alone} of {} are signed only by the node itself",
+                    counted(self.size, "log entry")
+                )
             }
         });
         page.field("log", &self.origin);
-        page.field("leaves", format!("{}, each hashed here", self.size - self.archived));
+        page.field("log entries", format!("{}, each hashed here", self.size - self.archived));
         if self.archived > 0 {
             page.field(
                 "archived",
@@ -240,12 +245,12 @@ impl VerifiedView {
         page.field("root", &self.root);
         page.field("signed by", format!("the node key of {member}"));
         match &self.cosigned {
-            None => page.field("cosigned by", "too few, which was accepted: it is signed only by the node itself"),
+            None => page.field("countersigners", "too few, which was accepted: it is signed only by the node itself"),
             Some(cosigned) => {
                 let names = if cosigned.cosigners.is_empty() { "nobody".into() } else { cosigned.cosigners.join(", ") };
                 let CosignedView { others, needed, size, .. } = cosigned;
                 page.field(
-                    "cosigned by",
+                    "countersigners",
                     format!("{names}: {} of {others} others, {needed} are needed", cosigned.cosigners.len()),
                 );
                 if *size < self.size {
@@ -253,7 +258,7 @@ impl VerifiedView {
                     page.field(
                         "",
                         format!(
-                            "up to leaf {}; newer leaves ({last}) are signed only by the node itself",
+                            "up to log entry {}; newer log entries ({last}) are signed only by the node itself",
                             size.saturating_sub(1)
                         ),
                     );
@@ -262,11 +267,11 @@ impl VerifiedView {
         }
         page.fields(
             "consistent with",
-            self.against.iter().map(|o| format!("{} at {}", o.source, counted(o.size, "leaf"))),
+            self.against.iter().map(|o| format!("{} at {}", o.source, counted(o.size, "log entry"))),
         );
         page.fields(
             "not covered",
-            self.given_up.iter().map(|o| format!("{} at {}", o.source, counted(o.size, "leaf"))),
+            self.given_up.iter().map(|o| format!("{} at {}", o.source, counted(o.size, "log entry"))),
         );
         page.fields("lost", self.losses.iter().map(LossView::line));
     }

@@ -112,7 +112,9 @@ where
         }
         let from = self.order.next().unwrap_or_default();
         if is_restored {
-            session.output.note(&format!("the log has lost leaves that were shown: their numbers repeat from {from}"));
+            session
+                .output
+                .note(&format!("the log has lost log entries that were shown: their numbers repeat from {from}"));
             self.since = self.since.or((from == 0 && self.file.is_none()).then_some(self.began));
         }
         let range = match self.follows {
@@ -139,7 +141,7 @@ where
             }
             note_loss(session, batch.unsearched.loss_time.filter(|_| !self.follows));
             if self.follows && self.order.next().is_none() {
-                session.output.note(&format!("following from leaf {}; Ctrl-C stops it", batch.next));
+                session.output.note(&format!("following from log entry {}; Ctrl-C stops it", batch.next));
             }
             let flow = self.taken(session, batch.accesses)?;
             if let Some(file) = self.file.as_mut().filter(|file| file.read != self.cursor) {

@@ -7,6 +7,7 @@ use std::str::FromStr;
 use comity_client::accesses::{Part, Touch, WatchedResource};
 use comity_client::readers::Receivers;
 use comity_core::messages::reason::Reason;
+use comity_core::messages::rpc::Rpc;
 use comity_core::sharing::recall::Answer;
 use comity_core::{MemberId, RecordId, counted};
 use comity_offline::exit::Exit;
@@ -27,7 +28,7 @@ use crate::input::typed;
 const NOT_SHOWN: &str = "Not shown: who saw a copy at the node of a party that has not reported its readers.";
 
 const NOT_OF_CASE: &str = "left out: who read its evidence, opinions on it, drafts that were never tabled, and earlier \
-    proposals on its subject. Ask for each by its id, which an operator finds with comity personal-data search";
+    proposals on its subject. Ask for each by its id, which a desk officer finds with comity personal-data search";
 
 /// The id of a record or an entry, or the first digits of a ballot's.
 #[derive(Debug, Clone)]
@@ -83,7 +84,7 @@ pub(super) async fn run(
         return Err(unknown(&record));
     }
     if seen.rows.is_empty() && !is_bounded {
-        let message = format!("record {record}: the leaves at the node show no access to it, and no attempt");
+        let message = format!("record {record}: the log entries at the node show no access to it, and no attempt");
         return Err(Failure::new(Exit::NotFound, message)
             .next("comity audit segments; archives that are not at the node are searched with --in FILE"));
     }
@@ -211,6 +212,19 @@ impl Row {
         wire::whose(&self.party, &self.who)
     }
 
+    fn action_in_words(&self) -> String {
+        Rpc::find(&self.action).map_or(self.action.as_str(), |call| call.english).to_owned()
+    }
+
+    fn seen_in_words(&self) -> String {
+        match self.view.as_str() {
+            "discover" => "existence".to_owned(),
+            "read" => "text".to_owned(),
+            "read_sources" => "text and sources".to_owned(),
+            other => or_dash(&other.replace('_', " ")),
+        }
+    }
+
     fn version(&self) -> String {
         or_dash(&wire::digits(&self.version))
     }
@@ -229,23 +243,31 @@ impl WhoSawView {
         let mut page = Sections::new(style, &format!("Who saw {}", self.record));
         let sent = |row: &Row| {
             let [times, first, last] = cells(&row.seen);
-            [row.party.clone(), or_dash(&row.view), row.version(), row.policies(), times, first, last]
+            [row.party.clone(), row.seen_in_words(), row.version(), row.policies(), times, first, last]
         };
         table(
             &mut page,
-            "Parties that it was sent to",
-            ["PARTY", "VIEW", "VERSION", "POLICIES", "TIMES", "FIRST", "LAST"],
+            "Partners that it was sent to",
+            ["PARTNER", "SAW", "VERSION", "POLICIES", "TIMES", "FIRST", "LAST"],
             &self.sent,
             sent,
         );
         let dossier = |row: &Row| {
             let [times, first, last] = cells(&row.seen);
-            [row.authority.clone().unwrap_or_default(), row.who(), row.view.clone(), row.version(), times, first, last]
+            [
+                row.authority.clone().unwrap_or_default(),
+                row.who(),
+                row.seen_in_words(),
+                row.version(),
+                times,
+                first,
+                last,
+            ]
         };
         table(
             &mut page,
             "Authorities for which it was written into a dossier",
-            ["AUTHORITY", "BY", "VIEW", "VERSION", "TIMES", "FIRST", "LAST"],
+            ["AUTHORITY", "BY", "SAW", "VERSION", "TIMES", "FIRST", "LAST"],
             &self.dossiers,
             dossier,
         );
@@ -255,8 +277,8 @@ impl WhoSawView {
         };
         table(
             &mut page,
-            "Parties that it was withdrawn from",
-            ["PARTY", "BECAUSE", "TIMES", "FIRST", "LAST"],
+            "Partners that it was withdrawn from",
+            ["PARTNER", "BECAUSE", "TIMES", "FIRST", "LAST"],
             &self.taken_back,
             taken_back,
         );
@@ -265,25 +287,25 @@ impl WhoSawView {
         }
         let person = |row: &Row| {
             let [times, first, last] = cells(&row.seen);
-            [row.who(), row.action.clone(), or_dash(&row.view), row.version(), row.policies(), times, first, last]
+            [row.who(), row.action_in_words(), row.seen_in_words(), row.version(), row.policies(), times, first, last]
         };
-        let headings = ["WHO", "ACTION", "VIEW", "VERSION", "BECAUSE", "TIMES", "FIRST", "LAST"];
+        let headings = ["WHO", "ACTION", "SAW", "VERSION", "BECAUSE", "TIMES", "FIRST", "LAST"];
         table(&mut page, "People of this member", headings, &self.people, person);
         let received = |row: &Row| {
             let [times, first, last] = cells(&row.seen);
-            [row.party.clone(), or_dash(&row.view), row.version(), times, first, last]
+            [row.party.clone(), row.seen_in_words(), row.version(), times, first, last]
         };
         table(
             &mut page,
             "Copies that came from its originator",
-            ["FROM", "VIEW", "VERSION", "TIMES", "FIRST", "LAST"],
+            ["FROM", "SAW", "VERSION", "TIMES", "FIRST", "LAST"],
             &self.received,
             received,
         );
         table(&mut page, "Other nodes, and this node itself", headings, &self.other, person);
         let refused = |row: &Row| {
             let [times, first, last] = cells(&row.seen);
-            [row.who(), row.action.clone(), or_dash(&row.reason), row.policies(), times, first, last]
+            [row.who(), row.action_in_words(), or_dash(&row.reason), row.policies(), times, first, last]
         };
         table(
             &mut page,
@@ -294,7 +316,7 @@ impl WhoSawView {
         );
         let unfinished = |row: &Row| {
             let [times, first, last] = cells(&row.seen);
-            [row.who(), row.action.clone(), times, first, last]
+            [row.who(), row.action_in_words(), times, first, last]
         };
         table(&mut page, UNFINISHED, ["WHO", "ACTION", "TIMES", "FIRST", "LAST"], &self.unfinished, unfinished);
         partner_readers::show(&mut page, &self.partner_readers);
@@ -404,7 +426,7 @@ mod tests {
         assert_eq!((view.taken_back.len(), view.people.len(), view.refused.len()), (1, 1, 1));
         assert_eq!(view.people[0].version, "00000000000000000000000000000001", "named once, with its version");
         let page = view.page(&Style { colour: false, is_terminal: false });
-        assert!(page.contains("DE     read") && page.contains("FR operator/desk-1"), "{page}");
+        assert!(page.contains("DE       text") && page.contains("FR operator/desk-1"), "{page}");
         assert!(page.contains("Readers at DE: not reported"), "{page}");
     }
 }

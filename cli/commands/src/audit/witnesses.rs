@@ -17,7 +17,7 @@ pub(crate) async fn run(session: &mut Session<'_>) -> Result<(), Failure> {
     session.output.show(&view, |style| page(style, &view))?;
     if view.conflicts > 0 {
         session.output.note(&format!(
-            "cosigned checkpoints are contradicted by {} of another member's log: comity audit conflicts",
+            "countersigned checkpoints are contradicted by {} of another member's log: comity audit conflicts",
             counted(view.conflicts, "checkpoint")
         ));
     }
@@ -27,18 +27,18 @@ pub(crate) async fn run(session: &mut Session<'_>) -> Result<(), Failure> {
 fn page(style: &Style, view: &WitnessesView) -> String {
     let mut page = Page::new(style);
     page.heading(&format!("The access log of {}", view.member));
-    page.field("leaves", view.leaves.to_string());
+    page.field("log entries", view.leaves.to_string());
     if view.incarnation > 1 {
-        page.field("incarnation", format!("{}: it was restored", view.incarnation));
+        page.field("log number", format!("{}: it was restored", view.incarnation));
     }
     if let Some(person) = &view.unconfirmed_by {
         page.field("UNCONFIRMED", format!("the node serves on the authority of {person}"));
     }
     page.field(
-        "witnessed",
+        "countersigned",
         format!(
             "{}, by at least {} of {}",
-            counted(view.witnessed, "leaf"),
+            counted(view.witnessed, "log entry"),
             view.needed,
             counted(view.witnesses.len(), "member")
         ),
@@ -56,12 +56,16 @@ fn page(style: &Style, view: &WitnessesView) -> String {
             vec![witness.member.to_string(), size, behind.to_string(), ago(witness.cosigned_seconds), problem]
         });
         text.push('\n');
-        text.push_str(&table(style, &["MEMBER", "COSIGNED UP TO", "BEHIND BY", "WHEN", "PROBLEM"], rows.collect()));
+        text.push_str(&table(
+            style,
+            &["MEMBER", "COUNTERSIGNED UP TO", "BEHIND BY", "WHEN", "PROBLEM"],
+            rows.collect(),
+        ));
         text.push('\n');
     }
     if !view.others.is_empty() {
         let mut page = Page::new(style);
-        page.heading("Logs of others that this node cosigns");
+        page.heading("Logs of others that this node countersigns");
         text.push('\n');
         text.push_str(&page.finish());
         let rows = view.others.iter().map(|log| {
@@ -72,7 +76,7 @@ fn page(style: &Style, view: &WitnessesView) -> String {
                 ago(Some(log.cosigned_seconds).filter(|seconds| *seconds >= 0)),
             ]
         });
-        text.push_str(&table(style, &["MEMBER", "INCARNATION", "COSIGNED UP TO", "WHEN"], rows.collect()));
+        text.push_str(&table(style, &["MEMBER", "LOG NUMBER", "COUNTERSIGNED UP TO", "WHEN"], rows.collect()));
     }
     text
 }
@@ -89,8 +93,8 @@ pub(crate) async fn conflicts(session: &mut Session<'_>) -> Result<(), Failure> 
         let rows = view.conflicts.iter().map(|conflict| {
             let words = match conflict.kind {
                 ConflictKind::OtherRoot => "same size, different root",
-                ConflictKind::Inconsistent => "not consistent with the cosigned checkpoint",
-                ConflictKind::UndeclaredLoss => "restored, and the declared loss leaves out cosigned leaves",
+                ConflictKind::Inconsistent => "not consistent with the countersigned checkpoint",
+                ConflictKind::UndeclaredLoss => "restored, and the declared loss leaves out countersigned log entries",
                 ConflictKind::Unknown => "a conflict that this version does not know",
             };
             let size = |size: Option<u64>| size.map_or_else(|| "unreadable".to_owned(), |size| size.to_string());
@@ -102,7 +106,7 @@ pub(crate) async fn conflicts(session: &mut Session<'_>) -> Result<(), Failure> 
                 words.to_owned(),
             ]
         });
-        table(style, &["TIME", "MEMBER", "COSIGNED", "OFFERED", "WHAT IS WRONG"], rows.collect())
+        table(style, &["TIME", "MEMBER", "COUNTERSIGNED", "OFFERED", "WHAT IS WRONG"], rows.collect())
     })?;
     if view.conflicts.is_empty() {
         session.output.note("no conflicts: all checkpoints are consistent");

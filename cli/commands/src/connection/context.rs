@@ -36,7 +36,7 @@ pub(crate) enum ContextCommand {
     },
     /// Add a context; the first one becomes current
     #[command(
-        after_long_help = "Examples:\n  comity context add fr-desk-7 --endpoint 127.0.0.1:7102 \\\n      --certificate pki/fr/operator-desk-7.pem --key pki/fr/operator-desk-7.key --genesis genesis.json\n  comity context add fr-desk-7 ... --signing-key desk-7.key     # where the member requires personal signatures\n  comity context add jp-desk-1 ... --member jp/member.json      # where the member joined after the genesis"
+        after_long_help = "Examples:\n  comity context add fr-desk-7 --endpoint 127.0.0.1:7102 \\\n      --certificate pki/fr/operator-desk-7.pem --key pki/fr/operator-desk-7.key --genesis genesis.json\n  comity context add fr-desk-7 ... --signing-key desk-7.key     # where the member requires personal signatures\n  comity context add jp-desk-1 ... --member jp/member.json      # where the member joined after the founding file"
     )]
     Add {
         /// Its name
@@ -50,10 +50,11 @@ pub(crate) enum ContextCommand {
         /// Its private key, PEM, mode 0600
         #[arg(long, value_name = "FILE")]
         key: PathBuf,
-        /// The federation's genesis file
+        /// The coalition's founding file
         #[arg(long, value_name = "FILE")]
         genesis: PathBuf,
-        /// The member's own member.json, if it joined after the genesis or its certificate authority has changed since
+        /// The member's own member.json, if it joined after the founding file or its certificate authority has changed
+        /// since
         #[arg(long, value_name = "MEMBER.json")]
         member: Option<PathBuf>,
         /// The person's own signing key, mode 0600, from `comity pki person`
@@ -169,7 +170,7 @@ fn show(session: &mut Session<'_>, name: &str, context: &Context) -> Result<(), 
         page.field("problem", view.problem.as_deref().unwrap_or_default());
         page.field("certificate", &view.certificate);
         page.field("key", &view.key);
-        page.field("genesis", &view.genesis);
+        page.field("founding file", &view.genesis);
         page.field("member", view.member.as_deref().unwrap_or_default());
         page.field("signing key", view.signing_key.as_deref().unwrap_or_default());
         page.finish()
@@ -183,7 +184,7 @@ async fn check(session: &mut Session<'_>, name: &str, context: &Context) -> Resu
     let federation = node.genesis().federation();
     if status.federation != federation {
         let message = format!(
-            "context {name}: the node belongs to federation {}, but the context's genesis is {federation}",
+            "context {name}: the node belongs to coalition {}, but the context's founding file is {federation}",
             status.federation
         );
         return Err(Failure::new(Exit::NotAuthenticated, message).next(format!("comity context show {name}")));
@@ -201,7 +202,7 @@ async fn check(session: &mut Session<'_>, name: &str, context: &Context) -> Resu
         page.heading(&format!("{}: the node of {} answers", view.context, view.member));
         page.field("you are", &view.caller);
         page.field("version", &view.version);
-        page.field("federation", &view.federation);
+        page.field("coalition", &view.federation);
         page.finish()
     })
 }

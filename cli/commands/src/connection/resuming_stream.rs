@@ -32,7 +32,7 @@ pub(crate) trait Feed {
 
     /// The position at which the stream continues, as it is shown to people.
     fn place(&self) -> String {
-        format!("leaf {}", self.next())
+        format!("log entry {}", self.next())
     }
 
     /// Connects and reads until the stream ends.

@@ -85,7 +85,7 @@ async fn find(session: &Session<'_>, short: &str) -> Result<RecordId, Failure> {
         |failure| match failure.exit() {
             Exit::RoleMayNot => {
                 let message =
-                    format!("{short}: only operators and approvers can shorten ids: expected a whole record id");
+                    format!("{short}: only desk officers and approvers can shorten ids: expected a whole record id");
                 Failure::new(Exit::Usage, message).next("comity context list")
             }
             _ => failure,

@@ -260,7 +260,7 @@ pub(crate) fn local(at: Option<Timestamp>) -> String {
 
 /// Formats a list time in the local zone, labelled as list time.
 pub(crate) fn by_list(at: Option<Timestamp>) -> String {
-    at.map(|at| format!("{} (list time)", local_instant(at))).unwrap_or_default()
+    at.map(|at| format!("{} (confirmed time)", local_instant(at))).unwrap_or_default()
 }
 
 /// Formats an instant in the local zone with its offset from UTC, so that readers need not know the zone's name.

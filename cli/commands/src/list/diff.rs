@@ -97,12 +97,12 @@ impl Positions {
             "agreed" => status.agreed_publications,
             digits => digits.parse().map_err(|_| {
                 Failure::usage(format!(
-                    "`@{at}` is not a position: expected @agreed, or a size of the public log such as @12"
+                    "`@{at}` is not a version of the list: expected @agreed, or a version's number such as @12"
                 ))
             })?,
         };
         if size > status.publications {
-            let message = format!("@{at}: the public log of this node has {} leaves", status.publications);
+            let message = format!("@{at}: the newest version of the list at this node is @{}", status.publications);
             return Err(Failure::new(Exit::NotFound, message).next("comity list status"));
         }
         let mut list = PublicList::new(node.genesis());
@@ -205,7 +205,7 @@ fn page(style: &Style, view: &DiffView) -> String {
         page.fields("", &amended.changed);
     }
     page.fields("delisted", view.delisted.iter().map(|d| format!("{}  {}", d.entry, d.ground.replace('_', " "))));
-    page.fields("withheld", view.withheld.iter().map(|id| format!("{id}  annulled, not yet agreed")));
+    page.fields("withheld", view.withheld.iter().map(|id| format!("{id}  annulled, not yet confirmed")));
     page.fields("merged", view.merged.iter().map(|m| format!("{}  into {}", m.entry, m.into)));
     let measure = |change: &MeasureChange| format!("{}  {}", change.entry, in_one_line(&change.measure));
     page.fields("measures", view.measures_attached.iter().map(measure));
@@ -228,7 +228,7 @@ struct DiffView {
     added: Vec<AddedEntry>,
     amended: Vec<AmendedEntry>,
     delisted: Vec<DelistedEntry>,
-    /// Entries whose annulment is not yet agreed.
+    /// Entries whose annulment is not yet confirmed.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     withheld: Vec<String>,
     merged: Vec<MergedEntry>,

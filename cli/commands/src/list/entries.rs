@@ -41,7 +41,7 @@ pub(super) async fn show(session: &mut Session<'_>, id: &EntryId) -> Result<(), 
     }
     if !view.agreed {
         session.output.note(
-            "this entry is adopted and not yet agreed: too few members have cosigned a position that includes it",
+            "this entry is adopted, and not yet confirmed for publication: too few members have countersigned it",
         );
     }
     for measure in view.measures_of(node.member()).filter(|_| view.status == EntryStatus::Delisted) {
@@ -60,7 +60,7 @@ fn page(style: &Style, view: &Entry) -> String {
     let mut page = Page::new(style);
     page.heading(&format!("{}  {}", view.id, view.subject));
     page.field("status", status(view, &time_argument::by_list(view.end_time)));
-    page.field("agreed", if view.agreed { "yes" } else { "not yet" });
+    page.field("confirmed", if view.agreed { "yes" } else { "not yet" });
     page.field("proposed by", view.proposer.as_str());
     page.field("consents", consents(view, |members| joined(members, ", ")));
     page.field("silent", super::publication::silent(&joined(&view.silent, ", ")));
@@ -71,7 +71,7 @@ fn page(style: &Style, view: &Entry) -> String {
     }
     page.field("proposal", view.proposal.to_string());
     page.field("ballot", view.ballot.to_string());
-    page.field("public leaf", view.public_leaf.to_string());
+    page.field("decision no.", view.public_leaf.to_string());
     page.field("history", view.history.iter().map(ToString::to_string).collect::<Vec<_>>().join(", "));
     if view.is_listed() || !view.measures.is_empty() {
         page.heading("Measures");
@@ -189,7 +189,8 @@ pub(super) async fn list(
                 time_argument::day_of(&time_argument::minute(e.list_time)),
             ]
         });
-        let headings = ["SUBJECT", "ENTRY", "STATUS", "AGREED", "KIND", "PROPOSER", "CONSENTS", "MEASURES", "LISTED"];
+        let headings =
+            ["SUBJECT", "ENTRY", "STATUS", "CONFIRMED", "KIND", "PROPOSER", "CONSENTS", "MEASURES", "LISTED"];
         table(style, &headings, rows.collect())
     })?;
     if more {

@@ -63,7 +63,7 @@ impl ChosenEntries {
             found.filter(|it| (self.from.is_empty() || self.from.contains(&it.proposer)) && is_taken(it, session));
         let mut entries = Vec::from_iter(found.map(|entry| entry.id));
         if let more @ 1.. = entries.len().saturating_sub(BatchAction::ITEMS_MAX) {
-            session.output.note(&format!("{more} more do not fit into the set: repeat this once it is approved"));
+            session.output.note(&format!("{more} more do not fit into the batch: repeat this once it is approved"));
             entries.truncate(BatchAction::ITEMS_MAX);
         }
         ensure_any(entries)

@@ -48,11 +48,11 @@ fn changes_of_voted_text(leaves: &[Publication]) -> Vec<Vec<String>> {
 
 fn page(style: &Style, entry: &EntryId, leaves: &[Publication], texts: &TextHistory) -> String {
     let mut page = Page::new(style);
-    page.heading(&format!("History of {entry}, by list time"));
+    page.heading(&format!("History of {entry}, by confirmed time"));
     for leaf in leaves {
         let publication = &leaf.publication;
         page.heading(&format!("{}  {}", time_argument::local_core(publication.list_time), in_words(publication)));
-        page.field("leaf", format!("{}{}", leaf.number, if leaf.agreed { "" } else { " (not yet agreed)" }));
+        page.field("decision no.", format!("{}{}", leaf.number, if leaf.agreed { "" } else { " (not yet confirmed)" }));
         page.field("by", authority(&publication.by));
         for (label, who) in parties(&publication.by) {
             page.field(label, who);

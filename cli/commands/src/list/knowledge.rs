@@ -16,7 +16,7 @@ use crate::connection::session::Session;
 
 #[derive(Debug, Clone, Args)]
 pub(crate) struct StartingPointOptions {
-    /// The file to write. Readers look for the name of their genesis file with .start after it
+    /// The file to write. Readers look for the name of their founding file with .start after it
     #[arg(short = 'O', long, value_name = "FILE", default_value = "genesis.json.start")]
     out: PathBuf,
     /// Replace the file if it exists
@@ -34,14 +34,16 @@ pub(super) async fn write(session: &mut Session<'_>, options: &StartingPointOpti
     let node = session.node().await?;
     let asked = CallContext::about("list", "comity node status");
     let status = ListStatus::get(&node).await.map_err(|error| asked.refused(error))?;
-    let nothing =
-        || Failure::new(Exit::NoQuorum, "the members have not agreed on a position").next("comity list status");
+    let nothing = || {
+        Failure::new(Exit::NoQuorum, "the members have not confirmed any version of the list for publication")
+            .next("comity list status")
+    };
     let (file, digest) = (options.out.as_path(), status.agreed_digest.ok_or_else(nothing)?);
     let bytes = [canonical::to_vec(&StartingPoint::new(node.genesis(), digest)), vec![b'\n']].concat();
     session.write_new(file, &bytes, options.force)?;
     session
         .output
-        .show(&WrittenView { file, digest }, |_| format!("{}: the starting point {digest}", file.display()))?;
-    session.output.note("next:  hand it out with the genesis, and never in the published folder");
+        .show(&WrittenView { file, digest }, |_| format!("{}: the trusted checkpoint {digest}", file.display()))?;
+    session.output.note("next:  hand it out with the founding file, and never in the published folder");
     Ok(())
 }

@@ -41,7 +41,7 @@ pub(crate) struct NetworkOptions {
     /// An exported list or a published folder, which is verified first [default: the node's agreed list]
     #[arg(long, value_name = "PATH")]
     from: Option<PathBuf>,
-    /// The genesis that the list is verified against [default: that of the context]
+    /// The founding file that the list is verified against [default: that of the context]
     #[arg(long, value_name = "FILE")]
     genesis: Option<PathBuf>,
     #[command(flatten)]

@@ -74,7 +74,9 @@ pub(super) fn authority(by: &DecidedBy) -> String {
     };
     let procedure = match decided.procedure {
         PublishedProcedure::Rule(rule) => rule.to_string(),
-        PublishedProcedure::ReverseSilence { days } => format!("reverse silence of {days} days"),
+        PublishedProcedure::ReverseSilence { days } => {
+            format!("delisting unless the others vote within {days} days to keep the entry")
+        }
         PublishedProcedure::EarlyDelisting => "votes, before the period ended".to_owned(),
     };
     format!("ballot {} of {}, by {procedure}", wire::digits(&decided.ballot.to_string()), decided.proposer)

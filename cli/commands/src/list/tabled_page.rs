@@ -51,7 +51,7 @@ fn show_keys(page: &mut Page, motion: &Motion) {
         Motion::ReplaceKeys { target, keys } => {
             page.heading(&format!("New keys of {target}"));
             page.field("endpoint", &keys.endpoint);
-            page.field("node", format!("incarnation {}", keys.incarnation));
+            page.field("node", format!("node number {}", keys.incarnation));
             page.field("decision key", keys.decision_key.to_string());
             page.field("node key", keys.node_key.to_string());
             page.field("recovery key", keys.recovery_key.to_string());

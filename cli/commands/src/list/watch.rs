@@ -81,7 +81,8 @@ impl Feed {
     /// INVARIANT: leaves are shown in order, each once. If the node skips one, the command fails.
     fn show(&mut self, session: &mut Session<'_>, leaf: PublicLeaf) -> Result<(), Failure> {
         if leaf.number() != self.next {
-            let message = format!("public log: the node sent leaf {} instead of leaf {}", leaf.number(), self.next);
+            let message =
+                format!("public log: the node sent log entry {} instead of log entry {}", leaf.number(), self.next);
             return Err(Failure::new(Exit::VerificationFailed, message).next("comity list status"));
         }
         let leaf = leaf.parse().explained()?;
@@ -92,7 +93,7 @@ impl Feed {
 }
 
 fn line(leaf: &Publication) -> String {
-    let agreed = if leaf.agreed { "agreed" } else { "not yet" };
+    let agreed = if leaf.agreed { "confirmed" } else { "not yet" };
     let subject = leaf.public_part().map(|part| part.subject.primary_name().to_owned());
     let subject = subject.map(|name| format!("  {}", clean(&name))).unwrap_or_default();
     let (time, what) = (time_argument::local_core(leaf.publication.list_time), clean(&in_words(&leaf.publication)));

@@ -30,10 +30,10 @@ use crate::list::motions;
 /// The verbs of `comity member`.
 #[derive(Debug, Clone, Subcommand)]
 pub(crate) enum MemberCommand {
-    /// Create the genesis, a federation's founding file, from each member's member.json
+    /// Create a coalition's founding file from each member's member.json
     ///
     /// Every member must receive exactly this file through a channel that it trusts. Everything is verified against it,
-    /// and its SHA-256 is the federation's name. The rules are unanimity, quorum(N/D) and no_objection, whose
+    /// and its SHA-256 is the founding file's fingerprint. The rules are unanimity, quorum(N/D) and no_objection, whose
     /// parameters may be given as in no_objection(period=10,notice=5,presence=2/3,closing=17,hold=6,extension=3). The
     /// kinds of ballot are list, amend, delist, merge, admit, suspend, expel, replace_keys, change_rule and
     /// raise_version.
@@ -44,12 +44,12 @@ pub(crate) enum MemberCommand {
         comity member genesis fr.json de.json ca.json --name 'Partnership' \\\n      \
         --endpoint FR=node.fr.example:7101 --endpoint DE=node.de.example:7101 -O genesis.json")]
     Genesis(genesis::GenesisOptions),
-    /// List the current members and recipients of the federation
+    /// List the current members and recipients of the coalition
     #[command(
         after_long_help = "Examples:\n  comity member list\n  comity member list --genesis genesis.json     # its founders; no node is called"
     )]
     List {
-        /// List the founders in this genesis file, without calling a node
+        /// List the founders in this founding file, without calling a node
         #[arg(long, value_name = "FILE")]
         genesis: Option<PathBuf>,
     },
@@ -59,10 +59,11 @@ pub(crate) enum MemberCommand {
         /// The code of the member or recipient
         member: MemberId,
     },
-    /// Write an invitation: one file with what a new member needs to join, which it can verify against the genesis
+    /// Write an invitation: one file with what a new member needs to join, which it can verify against the founding
+    /// file
     ///
-    /// The file contains the genesis and the whole list. Nothing in it is secret from members. When you send it,
-    /// compare the federation's name through a separate channel.
+    /// The file contains the founding file and the whole list. Nothing in it is secret from members. When you send it,
+    /// compare the founding file's fingerprint through a separate channel.
     #[command(after_long_help = "Examples:\n  comity member invite -O invite.json")]
     Invite {
         /// The file to write, compressed if its name ends in .gz
@@ -74,11 +75,11 @@ pub(crate) enum MemberCommand {
     },
     /// Make everything that a new member's node needs, from an invitation
     ///
-    /// The new member runs this. It verifies the list against the genesis, and shows the federation's name for you to
-    /// compare. It makes the certificate authority, the keys and the first people's certificates, unless they exist. It
-    /// writes node.toml, contexts.toml and member.json, which the members need for the admission. The node waits until
-    /// the members have decided. With --keys, the node's folder gets only the keys that the node uses. On a server,
-    /// `comity-node setup` runs this command.
+    /// The new member runs this. It verifies the list against the founding file, and shows the founding file's
+    /// fingerprint for you to compare. It makes the certificate authority, the keys and the first people's
+    /// certificates, unless they exist. It writes node.toml, contexts.toml and member.json, which the members need for
+    /// the admission. The node waits until the members have decided. With --keys, the node's folder gets only the keys
+    /// that the node uses. On a server, `comity-node setup` runs this command.
     #[command(
         after_long_help = "Examples:\n  comity member join invite.json --member JP --endpoint node.jp.example:7101 --keys /media/safe --ceiling secret\n  comity member join invite.json --member JP --endpoint node.jp.example:7101 --operator-listen 127.0.0.1:7444 --keys /media/safe --dir jp --run"
     )]
@@ -116,7 +117,7 @@ pub(crate) enum MemberCommand {
     },
     /// Table a motion to expel a member or recipient; another person must approve
     ///
-    /// Once expelled, it no longer belongs to the federation. Its earlier votes can still be verified. Its node does
+    /// Once expelled, it no longer belongs to the coalition. Its earlier votes can still be verified. Its node does
     /// not have to be reachable.
     #[command(after_long_help = "Examples:\n  comity member expel DE --statement 'It left the partnership.'")]
     Expel {
@@ -262,7 +263,7 @@ pub(crate) async fn run(command: MemberCommand, session: &mut Session<'_>) -> Re
             table(session, Motion::Readmit { target: member }, statement).await
         }
         MemberCommand::Expel { member, statement, yes } => {
-            let what = format!("once adopted, {member} no longer belongs to the federation, which cannot be undone");
+            let what = format!("once adopted, {member} no longer belongs to the coalition, which cannot be undone");
             session.confirm(&what, member.as_str(), yes)?;
             table(session, Motion::Expel { target: member }, statement).await
         }

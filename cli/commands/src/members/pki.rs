@@ -51,8 +51,8 @@ pub(crate) enum PkiCommand {
     /// Make a member's certificate authority and signing keys
     ///
     /// Writes DIR/fr/ca.pem and ca.key (the authority), signing-decision.key, signing-node.key and signing-recovery.key
-    /// (none of which is used for TLS), and member.json, which has the public keys for the genesis. Private keys are
-    /// made with mode 0600.
+    /// (none of which is used for TLS), and member.json, which has the public keys for the founding file. Private keys
+    /// are made with mode 0600.
     ///
     /// With --root, the ministry's own PKI issues the certificates, and no authority is made.
     #[command(
@@ -121,7 +121,7 @@ pub(crate) enum PkiCommand {
     /// Submit any member's revocation list (CRL) to the node, which passes it on
     ///
     /// The list can be from `comity pki revoke --offline`, or from a ministry's own PKI. The node verifies its signature
-    /// against the roots in the roster, so any person may submit it.
+    /// against the roots in the member list, so any person may submit it.
     #[command(
         after_long_help = "Examples:\n  comity pki submit-crl revoked.crl\n  comity pki submit-crl issuing-ca.crl --issuer issuing-ca.pem --allow-removals"
     )]

@@ -24,18 +24,17 @@ use crate::input::time_argument::{TimeArgument, span};
 pub(crate) enum NodeCommand {
     /// Show the node's status: list, access log, disk, how far partners are behind, and which document version each reads
     Status,
-    /// Replace the store key, which encrypts the keys of records, while the node runs
+    /// Replace the database key, which encrypts the keys of records, while the node runs
     ///
     /// The new key is written to the key file before it is used, and the old key is removed from the file at the end.
     /// Back up the file afterwards. If the replacement is interrupted, it continues when the node starts.
     RotateStoreKey,
-    /// Continue after the access log was rolled back: declare the missing part lost, and start a new incarnation of the
-    /// log
+    /// Continue after the access log was rolled back: declare the missing part lost, and start a new log
     ///
-    /// A node serves nothing while its access log is shorter than what other members have cosigned. If a newer copy of
-    /// the store exists, restore that copy instead of using this command. Otherwise use this command to declare the
-    /// loss; an approver must approve it. The first leaf of the new incarnation permanently records what was lost and
-    /// who declared it. The other members keep what they saw before.
+    /// A node serves nothing while its access log is shorter than what other members have countersigned. If a newer
+    /// copy of the database exists, restore that copy instead of using this command. Otherwise use this command to
+    /// declare the loss; an approver must approve it. The first log entry of the new log permanently records
+    /// what was lost and who declared it. The other members keep what they saw before.
     ///
     /// If the whole data folder came from a backup, its consensus.db cannot be used again, because Raft's vote and log
     /// must never be restored. The node detects this from what the other nodes remember, shows the state `put-back`,
@@ -43,18 +42,18 @@ pub(crate) enum NodeCommand {
     /// signs `comity member replace-node` with the recovery key. `comity-node restore` puts a backup on a new machine,
     /// or with --store-only in place of a lost national.db. Run this command afterwards.
     ///
-    /// The folder docs/recovery in the source code has a page for each kind of loss, with the commands to type.
+    /// The folder docs/how-to/recovery of the manual has a page for each kind of loss, with the commands to type.
     ///
     /// Partners continue from the records that they have. Within a minute, each partner has what the policies and
-    /// shares in the restored store allow. The exception is records that may have been withdrawn after the backup was
-    /// made: a partner that cannot prove that it still has such a record does not get it until you share it again.
+    /// shares in the restored database allow. The exception is records that may have been withdrawn after the backup
+    /// was made: a partner that cannot prove that it still has such a record does not get it until you share it again.
     /// Records that were shared after the backup was made are lost on this node, but partners keep them until they are
     /// recalled. `comity recall lost` lists both kinds.
     #[command(
         after_long_help = "Examples:\n  comity node status\n  comity node restore --declare-loss --reason \"the disk of 14 November failed; restored from the backup of the 13th\"\n  comity approve yes A-7K3M9QXT"
     )]
     Restore {
-        /// Declare that the missing leaves are lost
+        /// Declare that the missing log entries are lost
         #[arg(long, required = true)]
         declare_loss: bool,
         /// The reason, which is recorded in the access log
@@ -64,21 +63,21 @@ pub(crate) enum NodeCommand {
         #[arg(long)]
         yes: bool,
     },
-    /// Move old leaves of the access log into archive files that include their proof
+    /// Move old entries of the access log into archive files that include their proof
     ///
-    /// Each file is a bundle that `comity audit verify FILE` can check. It is written and read back before its leaves
-    /// are removed from the store, and a new leaf of the log records its name and digest. Only leaves that enough
-    /// members have cosigned are moved, and none that are newer than the node's access_log.archive_after_days. Proofs
-    /// and checkpoints do not change, because all hashes stay in the store. Only --in searches archives. Keep the
-    /// files: they are the only copy of these leaves.
+    /// Each file is a bundle that `comity audit verify FILE` can check. It is written and read back before its log
+    /// entries are removed from the database, and a new entry of the log records its name and digest. Only log entries
+    /// that enough members have countersigned are moved, and none that are newer than the node's
+    /// access_log.archive_after_days. Proofs and checkpoints do not change, because all hashes stay in the database.
+    /// Only --in searches archives. Keep the files: they are the only copy of these log entries.
     ///
-    /// The node does the same by itself, with compressed files, for leaves that are older than its
+    /// The node does the same by itself, with compressed files, for log entries that are older than its
     /// access_log.auto_archive_after_days (400 by default). Use this command to archive them sooner.
     #[command(
         after_long_help = "Examples:\n  comity node archive --before 365d\n  comity node archive --before 2026-01-01"
     )]
     Archive {
-        /// Archive leaves from before this instant or day, or older than this (365d)
+        /// Archive log entries from before this instant or day, or older than this (365d)
         #[arg(long, value_name = "WHEN", default_value = "365d")]
         before: TimeArgument,
     },
@@ -113,13 +112,13 @@ pub(crate) async fn run(command: NodeCommand, session: &mut Session<'_>) -> Resu
 
 async fn rotate_store_key(session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;
-    let asked = CallContext::about("store key", "comity node status");
+    let asked = CallContext::about("database key", "comity node status");
     session.output.working("encrypting the keys of records again");
     let view = StoreKeyRotation::run(&node).await.map_err(|e| asked.refused(e))?;
     session
         .output
         .show(&view, |_| format!("replaced; encrypted again: {}", counted(view.wrapped, "key of records")))?;
-    session.output.note("back up the key file now: without it the store does not open");
+    session.output.note("back up the key file now: without it the database does not open");
     Ok(())
 }
 
@@ -133,7 +132,7 @@ async fn restore(session: &mut Session<'_>, reason: String, yes: bool) -> Result
     let status = status_of(&node).await?;
     let mut lost: Vec<String> = status.lost.iter().map(lost_range).collect();
     if lost.is_empty() && status.state == ServingState::Behind {
-        lost.push("the last writes to the national store".to_owned());
+        lost.push("the last writes to the national database".to_owned());
     }
     if !lost.is_empty() {
         let unheard: Vec<&str> =
@@ -171,25 +170,26 @@ async fn start_unconfirmed(session: &mut Session<'_>, reason: String, yes: bool)
 async fn archive(session: &mut Session<'_>, before: TimeArgument) -> Result<(), Failure> {
     let node = session.node().await?;
     let asked = CallContext::about("access log", "comity node status");
-    session.output.note(&format!("leaves from before {}", before.in_local_and_utc()));
+    session.output.note(&format!("log entries from before {}", before.in_local_and_utc()));
     let mut segments = Vec::new();
     let unreviewed = loop {
         let ArchiveResult { segment, remaining, unreviewed } =
             ArchiveResult::next(&node, before.0).await.map_err(|e| asked.refused(e))?;
         let Some(segment) = segment else { break unreviewed };
         if remaining > 0 {
-            session.output.note(&format!("{}; {} to go", segment.file, counted(remaining, "leaf")));
+            session.output.note(&format!("{}; {} to go", segment.file, counted(remaining, "log entry")));
         }
         segments.push(segment);
     };
     let view = SegmentsView { segments };
     session.output.show(&view, |style| segments_table(style, &view))?;
     if unreviewed > 0 {
-        let kept = counted(unreviewed, "leaf");
+        let kept = counted(unreviewed, "log entry");
         session.output.note(&format!("not archived: {kept}, unreviewed. Repeat this after an auditor's next sign-off"));
     } else if view.segments.is_empty() {
         session.output.note(
-            "nothing to archive: what is older is archived, or not cosigned by enough members (comity audit witnesses)",
+            "nothing to archive: what is older is archived, or not countersigned by enough members (comity audit \
+             witnesses)",
         );
     }
     Ok(())
@@ -206,7 +206,7 @@ pub(crate) fn segments_table(style: &Style, view: &SegmentsView) -> String {
             segment.sha256.clone(),
         ]
     });
-    table(style, &["LEAVES", "FILE", "PRESENT", "SHA-256"], rows.collect())
+    table(style, &["ENTRIES", "FILE", "PRESENT", "SHA-256"], rows.collect())
 }
 
 /// Archived leaves as `-o json` writes them.
@@ -216,7 +216,7 @@ pub(crate) struct SegmentsView {
 }
 
 fn lost_range(lost: &LostLeaves) -> String {
-    format!("leaves {} to {} of {}", lost.first, lost.last, lost.origin)
+    format!("log entries {} to {} of {}", lost.first, lost.last, lost.origin)
 }
 
 async fn show(session: &mut Session<'_>) -> Result<(), Failure> {
@@ -240,8 +240,8 @@ fn note_problems(session: &mut Session<'_>, view: &NodeStatus) {
     match view.state {
 ServingState::Waiting => session.output.note(&format!("nothing is served yet: {reported};  comity node start-unconfirmed  does not wait")),
 ServingState::Behind => session.output.note(
-    "nothing is served: the access log was rolled back or rewritten, or the national store was rolled back. Restore the newer store, or: \
-     comity node restore --declare-loss",
+    "nothing is served: the access log was rolled back or rewritten, or the national database was rolled back. \
+     Restore the newer store, or: comity node restore --declare-loss",
 ),
 ServingState::ConsensusRolledBack => session.output.note(
     "nothing is served: consensus.db was rolled back, or is missing, and is never used again. Return the newer file to its place, or see \
@@ -298,40 +298,43 @@ fn summary_page(style: &Style, view: &NodeStatus) -> String {
 fn details_page(style: &Style, view: &NodeStatus) -> String {
     let mut page = Page::new(style);
     page.heading("Details");
-    page.field("federation", view.federation.to_string());
+    page.field("coalition", view.federation.to_string());
     page.field("you are", view.caller.to_string());
     page.field("up", span(view.uptime_seconds));
     if view.recipient {
         page.field("part", "receives; has no vote and holds no list");
         let roster = match view.commands {
-            0 => "that of the genesis".to_owned(),
+            0 => "that of the founding file".to_owned(),
             commands => format!("as of command {commands} of the list"),
         };
-        page.field("roster", roster);
+        page.field("member list", roster);
     } else {
         let leader = match view.leader {
             None => "none is known".to_owned(),
             Some(leader) => format!("{leader}, term {}", view.term),
         };
         page.field("leader", leader);
-        page.field("commands", view.commands.to_string());
+        page.field("log entries", view.commands.to_string());
         page.fields("history", view.history.filter(|history| history.segments > 0).map(history_line));
-        page.field("publications", format!("{}, of which {} agreed", view.publications, view.agreed_publications));
+        page.field(
+            "decisions",
+            format!("{}, of which {} confirmed for publication", view.publications, view.agreed_publications),
+        );
         crate::node::quorum::add_lines(&mut page, view.quorum.as_ref());
     }
     let healthy = match (view.access_log_healthy, view.lost.is_empty()) {
         (true, true) => "healthy",
-        (true, false) => "LEAVES ARE MISSING",
+        (true, false) => "LOG ENTRIES ARE MISSING",
         (false, _) => "CANNOT BE WRITTEN",
     };
-    page.field("access log", format!("{healthy}, {}", counted(view.access_log_size, "leaf")));
+    page.field("access log", format!("{healthy}, {}", counted(view.access_log_size, "log entry")));
     if view.access_log_incarnation > 1 {
-        page.field("", format!("incarnation {}: it was restored", view.access_log_incarnation));
+        page.field("", format!("log number {}: it was restored", view.access_log_incarnation));
     }
     if view.unconfirmed_by.is_some() {
         page.field("", format!("UNCONFIRMED for {}", span(view.unconfirmed_seconds)));
     }
-    page.field("witnessed", witness_summary(view));
+    page.field("countersigned", witness_summary(view));
     page.fields("MISSING", view.lost.iter().map(lost_range));
     for disk in &view.disks {
         page.field("data", disk.size_text());
@@ -356,7 +359,7 @@ fn history_line(history: CommandHistory) -> String {
 /// How far others have cosigned the access log, in one line.
 fn witness_summary(node: &NodeStatus) -> String {
     if node.witnesses.is_empty() {
-        return "nobody else votes: nobody cosigns it".to_owned();
+        return "nobody else votes: nobody countersigns it".to_owned();
     }
     let behind = node.access_log_size.saturating_sub(node.access_log_witnessed);
     let (needed, of) = (node.witnesses_needed, node.witnesses.len());
@@ -364,7 +367,7 @@ fn witness_summary(node: &NodeStatus) -> String {
     let failing = if failing.is_empty() { String::new() } else { format!("; not by {}", failing.join(", ")) };
     format!(
         "{} by {needed} of {}, {behind} since; every {} s, routine calls hourly{failing}",
-        counted(node.access_log_witnessed, "leaf"),
+        counted(node.access_log_witnessed, "log entry"),
         counted(of, "member"),
         node.checkpoint_interval_seconds
     )
@@ -386,7 +389,7 @@ mod tests {
             })
         };
         let known = Warning::RecordsLost { partner: "DE".parse().unwrap(), count: 2 };
-        assert_eq!(note(Some(known)), "warning: lost\nnext:  as an operator:  comity recall lost");
+        assert_eq!(note(Some(known)), "warning: lost\nnext:  as a desk officer:  comity recall lost");
         assert_eq!(note(None), "warning: lost");
     }
 }

@@ -11,11 +11,13 @@ pub(crate) fn add_lines(page: &mut Page, quorum: Option<&Quorum>) {
     };
     page.field(
         "nodes",
-        format!("{reachable} of {nodes} reachable; needed: {needed_to_decide} to decide, {needed_to_agree} to agree"),
+        format!("{reachable} of {nodes} reachable; needed: {needed_to_decide} to decide, {needed_to_agree} to publish"),
     );
     match (stalled, last_agreed.map(time_argument::local_instant)) {
-        (true, Some(at)) => page.field("NOT AGREED", format!("nothing has been agreed since {at}")),
-        (true, None) => page.field("NOT AGREED", "nothing has been agreed yet"),
-        (false, at) => page.field("last agreed", at.unwrap_or_default()),
+        (true, Some(at)) => {
+            page.field("NOT CONFIRMED", format!("nothing has been confirmed for publication since {at}"))
+        }
+        (true, None) => page.field("NOT CONFIRMED", "nothing has been confirmed for publication yet"),
+        (false, at) => page.field("last confirmed", at.unwrap_or_default()),
     }
 }

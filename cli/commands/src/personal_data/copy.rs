@@ -44,7 +44,7 @@ pub(super) async fn run(mut options: CopyOptions, session: &mut Session<'_>) -> 
     let view = json!({"file": file, "banner": banner, "records": copy.records.len(), "of_partners": copy.of_partners});
     session.output.show(&view, |_| format!("wrote {file}  {banner}  {}", counted(copy.records.len(), "record")))?;
     if copy.may_be_incomplete {
-        session.output.note("it may be incomplete, because this node's store has lost what came after its backup");
+        session.output.note("it may be incomplete, because this node's database has lost what came after its backup");
     }
     session.output.note("a lawyer must still decide what to withhold before it leaves the ministry");
     Ok(())

@@ -5,7 +5,7 @@ use comity_core::MemberId;
 use comity_core::personal_data::erasure::{ErasureResidue, ErasureStop};
 
 const USUAL: &str =
-    "backups, exports, other records with the name, and traces such as its id; see docs/personal-data.md";
+    "backups, exports, other records with the name, and traces such as its id; see docs/reference/personal-data.md";
 
 pub(crate) fn line(remainder: &ErasureResidue) -> Option<String> {
     if *remainder == ErasureResidue::OtherSources {

@@ -13,8 +13,8 @@ use comity_offline::page::{Page, Style, one_line};
 use crate::connection::client_errors::Explained as _;
 use crate::connection::session::Session;
 
-const NOT_SEARCHED: &str = "what is above your clearance, annulments before 0.9.0 or lost with a store (they have no \
-                            digests), logs, files and more: see docs/personal-data.md";
+const NOT_SEARCHED: &str = "what is above your clearance, annulments before 0.9.0 or lost with a database \
+    (they have no digests), logs, files and more: see docs/reference/personal-data.md";
 
 #[derive(Debug, Clone, Args)]
 pub(crate) struct SearchOptions {
@@ -40,7 +40,7 @@ fn page(style: &Style, found: &PersonalDataHits) -> String {
         page.heading(&format!("{}  {}{ended}", it.id, it.place));
         page.field("title", one_line(&it.title.english));
         page.field("marking", &it.banner);
-        page.field(if it.is_partial { "partly in" } else { "found in" }, it.fields.join(", "));
+        page.field(if it.is_partial { "partly in" } else { "found in" }, it.fields.join(", ").replace('_', " "));
         if it.is_only_in_history() {
             page.field("note", "a single version cannot be erased, only the whole record");
         }

@@ -30,8 +30,8 @@ pub(crate) async fn leave_out(
                 draft.proposal.marking
             ),
             Some(NeedsItsId::LeftOutBefore) => format!("an earlier filter left it out as {}", draft.proposal.marking),
-            Some(NeedsItsId::Struck(None)) => "an approver struck it".to_owned(),
-            Some(NeedsItsId::Struck(Some(approval))) => format!("an approver struck it from {approval}"),
+            Some(NeedsItsId::Struck(None)) => "an approver excluded it".to_owned(),
+            Some(NeedsItsId::Struck(Some(approval))) => format!("an approver excluded it from {approval}"),
         };
         let (id, title) = (draft.id, one_line(&draft.proposal.title));
         session.output.note(&format!("left out: {id} ({title}): {why}. To include it, name it by its id"));

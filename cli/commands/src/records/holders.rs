@@ -5,11 +5,11 @@ use comity_core::sharing::holder::HolderState;
 
 use crate::input::time_argument;
 
-pub(crate) const MAY_BE_INCOMPLETE: &str =
-    "this may be incomplete, because this node's store has lost what was sent after its backup: see comity recall lost";
+pub(crate) const MAY_BE_INCOMPLETE: &str = "this may be incomplete, because this node's database has lost what was \
+    sent after its backup: see comity recall lost";
 
-pub(super) const UNKNOWN_HOLDERS: &str = "this node's store has had a loss, so a suspended or expelled party may hold \
-    the record unknown to it: use  comity recall take-back RECORD --from PARTY";
+pub(super) const UNKNOWN_HOLDERS: &str = "this node's database has had a loss, so a suspended or expelled \
+    party may hold the record unknown to it: use  comity recall take-back RECORD --from PARTY";
 
 /// One line for each copy of an own record.
 pub(super) fn lines(record: &Record) -> impl Iterator<Item = String> {
@@ -17,7 +17,7 @@ pub(super) fn lines(record: &Record) -> impl Iterator<Item = String> {
         let version = if holder.version == record.etag {
             "this version".to_owned()
         } else if holder.is_lost_version {
-            format!("a version that this node's store has lost ({:.8})", holder.version.to_string())
+            format!("a version that this node's database has lost ({:.8})", holder.version.to_string())
         } else {
             format!("the earlier version {:.8}", holder.version.to_string())
         };

@@ -37,11 +37,11 @@ pub(super) fn page(style: &Style, view: &Record, status: Option<&ProposalStatus>
     page.field("title", title_of(view));
     page.field("originator", view.originator.as_str());
     page.fields("status", status.map(|status| status_text(view.state, status)));
-    let set = view.struck_from.as_ref().map_or("a set", |set| set.as_str());
-    page.fields("struck", view.is_struck.then(|| format!("from {set}: filters leave it out until it is edited")));
+    let set = view.struck_from.as_ref().map_or("a batch", |set| set.as_str());
+    page.fields("excluded", view.is_struck.then(|| format!("from {set}: filters leave it out until it is edited")));
     page.field("version", view.etag.to_string());
     page.field("about", text_or_empty(view.about));
-    page.field("author", &view.author);
+    page.field("author", crate::connection::wire::person(&view.author));
     page.field("created", time_argument::local(view.create_time.filter(|_| view.first_receive_time.is_none())));
     page.field("first received", time_argument::local(view.first_receive_time));
     page.field("changed", time_argument::local(view.update_time));

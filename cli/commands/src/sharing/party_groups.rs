@@ -58,7 +58,7 @@ fn expand_with(
 }
 
 pub(crate) fn note_left_out(session: &mut Session<'_>, group: &PartyGroup) {
-    for (parties, why) in [(&group.suspended, "suspended"), (&group.outside, "not in the federation")] {
+    for (parties, why) in [(&group.suspended, "suspended"), (&group.outside, "not in the coalition")] {
         if !parties.is_empty() {
             session.output.note(&format!("{} leaves out {}: {why}", group.name, joined(parties, ", ")));
         }

@@ -272,7 +272,7 @@ fn show(session: &mut Session<'_>, view: &Policy) -> Result<(), Failure> {
         let mut page = Page::new(style);
         page.heading(&format!("Policy for {}, version {}", view.party, view.version));
         page.field("applied", time_argument::local(view.apply_time));
-        page.field("author", view.author.to_string());
+        page.field("author", crate::connection::wire::person(&view.author));
         page.field("approver", view.approver.to_string());
         page.field("sha256", &view.sha256);
         page.field("policies", view.policy_ids.join(", "));

@@ -27,9 +27,9 @@ pub(crate) enum RecallCommand {
     ///
     /// From then on the record is given to nobody. Each node that ever received any version of it destroys it and sends
     /// a signed answer. This includes the nodes of suspended and expelled members. The reason stays with this member.
-    /// Records that the node's store has lost are recalled in the same way.
+    /// Records that the node's database has lost are recalled in the same way.
     #[command(
-        after_long_help = "Examples:\n  comity recall start FR-E-8K3M9QXT2V4N6R7W --reason 'a source is at risk'\n  comity recall start --lost --reason 'the store was lost on 14 November'"
+        after_long_help = "Examples:\n  comity recall start FR-E-8K3M9QXT2V4N6R7W --reason 'a source is at risk'\n  comity recall start --lost --reason 'the database was lost on 14 November'"
     )]
     Start {
         /// The record
@@ -77,13 +77,13 @@ pub(crate) enum RecallCommand {
         #[command(flatten)]
         selection: Selection,
     },
-    /// List the records that a loss of this node's store has left open, and what to do about each
+    /// List the records that a loss of this node's database has left open, and what to do about each
     ///
-    /// A store that was restored from a backup lacks the records made after the backup, and a new store lacks all of
+    /// A database that was restored from a backup lacks the records made after the backup, and a new store lacks all of
     /// them. Partners that received these records keep them, and report them when this node reaches them. They can be
     /// recalled one by one or all at once.
     #[command(
-        after_long_help = "Examples:\n  comity recall lost\n  comity recall start --lost --reason 'the store was lost on 14 November'"
+        after_long_help = "Examples:\n  comity recall lost\n  comity recall start --lost --reason 'the database was lost on 14 November'"
     )]
     Lost,
     /// Keep a copy even if it is recalled, for example because a court ordered it; another person must approve
@@ -197,7 +197,7 @@ fn page(style: &Style, recall: &Recall) -> String {
     page.field("recall", recall.id.to_string());
     page.field("since", time_argument::local(recall.start_time));
     page.field("marking", &recall.banner);
-    page.field("author", recall.author.to_string());
+    page.field("author", crate::connection::wire::person(&recall.author));
     page.field("reason", &recall.reason);
     page.fields("in a dossier for", recall.dossiers.iter().map(|to| format!("{to}: no node tells them, so you must")));
     page.fields("granted", recall.grants.iter().map(|grant| &grant.english));

@@ -19,7 +19,7 @@ use crate::{intake, verdicts};
 pub struct VerifyOptions {
     /// The dossier: a folder or a ZIP file
     dir: PathBuf,
-    /// The federation's genesis; get it in another way than the dossier
+    /// The coalition's founding file; get it in another way than the dossier
     #[arg(long, value_name = "FILE")]
     genesis: PathBuf,
     /// Today's published folder or its proof.json, which says what has changed since, and whether the key was revoked

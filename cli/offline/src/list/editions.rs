@@ -32,7 +32,9 @@ pub(super) fn check_and_remember(
         Ok(None) => Ok(()),
         Ok(Some(newer)) => {
             let message = format!(
-                "{}: NOT PROVEN: it is of edition {} at position {}, and this machine has verified edition {} of this list at position {}. Fetch the folder from a member that publishes the newer edition, or verify only the entries",
+                "{}: NOT PROVEN: it has format {} and list version {}, and this machine has verified format {} of \
+                 this list at version {}. Fetch the folder from a member that publishes the newer format, or verify \
+                 only the entries",
                 dir.display(),
                 found.edition,
                 found.position,

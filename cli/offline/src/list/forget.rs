@@ -21,7 +21,7 @@ pub struct ForgetOptions {
     /// A digest, SIZE:ROOT, that a second member gave you through a separate channel
     #[arg(long, value_name = "DIGEST")]
     after: ListDigest,
-    /// The federation's genesis file
+    /// The coalition's founding file
     #[arg(long, value_name = "FILE")]
     genesis: PathBuf,
 }
@@ -43,7 +43,7 @@ pub(super) fn run(session: &mut Session<'_>, options: &ForgetOptions) -> Result<
     let has_changed = changed.map_err(Failure::unwritable(positions.folder()))?;
     let size = options.after.size;
     session.output.show(&ForgottenView { has_changed, digest: positions.read().newest() }, |_| match has_changed {
-        true => format!("This machine has forgotten what it verified after position {size}."),
-        false => format!("This machine has verified nothing after position {size}. If it still refuses:  {COMPARE}"),
+        true => format!("This machine has forgotten what it verified after version {size}."),
+        false => format!("This machine has verified nothing after version {size}. If it still refuses:  {COMPARE}"),
     })
 }

@@ -68,8 +68,8 @@ impl ProvenEntries {
     pub fn warning(&self, dir: &Path) -> Option<String> {
         let Self::OnlyProof(_, Some(edition)) = self else { return None };
         Some(format!(
-            "{} is of edition {edition}, which this version does not know. Its entries are proven, and its other files \
-             are not: upgrade comity",
+            "{} is in format {edition}, which this version does not know. Its entries are verified, and its \
+             other files are not: upgrade comity",
             dir.display()
         ))
     }

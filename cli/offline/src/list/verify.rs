@@ -40,19 +40,19 @@ const SHOWN_MAX: usize = 20;
 pub struct VerifyOptions {
     /// The exported list, or the folder
     file: PathBuf,
-    /// The federation's genesis file, which is the only thing that is trusted
+    /// The coalition's founding file, which is the only thing that is trusted
     #[arg(long, value_name = "FILE")]
     genesis: PathBuf,
     /// Show every entry and its whole subject, however many there are
     #[arg(long)]
     all: bool,
-    /// Exit with code 8 unless the folder has a site whose pages are proven
+    /// Exit with code 8 unless the folder has a site whose pages are verified
     #[arg(long)]
     require_pages: bool,
     /// You use only the data files, so pages that this version cannot prove do not matter
     #[arg(long, conflicts_with = "require_pages")]
     files_only: bool,
-    /// Write a new HTML file for printing, with the verdict, who cosigned, and the entries
+    /// Write a new HTML file for printing, with the verdict, who countersigned, and the entries
     #[arg(long, value_name = "FILE")]
     report: Option<PathBuf>,
     #[command(flatten)]
@@ -180,7 +180,7 @@ fn unproven_pages(dir: &Path, folder: &VerifiedFolder) -> Failure {
             "fetch a folder with the site, or leave out --require-pages",
         ),
         _ => (
-            "its pages are not proven, because another version made them".to_owned(),
+            "its pages are not verified, because another version made them".to_owned(),
             "fetch a newer folder from a member, or verify this one with the version that published it",
         ),
     };
@@ -342,15 +342,15 @@ impl VerifiedView {
     fn command_fields(&self) -> Vec<Field> {
         let commands = match (self.replayed_commands, self.state_commands) {
             (Some(commands), Some(before)) => {
-                format!("{commands} replayed, after a cosigned state that replaces the first {before}")
+                format!("{commands} replayed, after a countersigned state that replaces the first {before}")
             }
             (Some(commands), None) => {
-                format!("{commands}, all replayed: they lead to these publications and no others")
+                format!("{commands}, all replayed: they lead to these decisions and no others")
             }
             (None, _) => "not in this file: the decisions were not replayed (comity list export --commands)".to_owned(),
         };
         let state = self.compared_state_commands.map(|count| format!("it is the result of the first {count} commands"));
-        vec![("commands", vec![commands]), ("cosigned state", state.into_iter().collect())]
+        vec![("log entries", vec![commands]), ("countersigned state", state.into_iter().collect())]
     }
 
     fn new(

@@ -21,10 +21,10 @@ use crate::session::Session;
 #[derive(Debug, Clone, Args)]
 #[command(group(ArgGroup::new("lists").required(true).multiple(true)))]
 pub(super) struct ListOptions {
-    /// A published folder of the agreed list; it is proven first
+    /// A published folder of the agreed list; it is verified first
     #[arg(long, value_name = "DIR", group = "lists", requires = "genesis")]
     folder: Option<PathBuf>,
-    /// The genesis of the folder's federation
+    /// The founding file of the folder's coalition
     #[arg(long, value_name = "FILE", requires = "folder")]
     genesis: Option<PathBuf>,
     #[command(flatten)]

@@ -25,7 +25,7 @@ use crate::page::{Page, one_line};
 use crate::session::Session;
 
 pub(super) const HELP: &str = "The score and the way to read the file are taken from the receipt.
-Exit codes: 0 verified, 8 the receipt or its decisions are edited or of another key, or the folder is not proven,
+Exit codes: 0 verified, 8 the receipt or its decisions are edited or of another key, or the folder is not verified,
 9 other lists, customers or results, 1 an error, a newer matcher's receipt, or an older one's with other customers or hits";
 
 /// The most rows that are named as different from an older matcher's receipt.

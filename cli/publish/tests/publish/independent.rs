@@ -1,4 +1,4 @@
-//! The verifier that was written from `docs/proof.md` and `docs/published-files.md` (`docs/examples/verify_list.py`)
+//! The verifier that was written from `docs/spec/proof.md` and `docs/spec/published-files.md` (`docs/examples/verify_list.py`)
 //! accepts a folder only if it is derived from its proof, and accepts all such folders.
 
 use std::fs;
@@ -212,7 +212,7 @@ fn the_manual_has_the_elements_of_an_entry_in_the_order_of_the_schema() {
     let declarations = entry.split(r#"<xs:element name=""#).skip(1);
     let in_schema: Vec<&str> = declarations.map(|rest| rest.split_once('"').unwrap().0).collect();
 
-    let manual = include_str!("../../../../docs/published-files.md");
+    let manual = include_str!("../../../../docs/spec/published-files.md");
     let (_, from_table) = manual.split_once("| element | attributes and content |\n").unwrap();
     let rows = from_table.lines().take_while(|line| line.starts_with('|'));
     let first_cells = rows.map(|row| row.split('|').nth(1).unwrap());
@@ -298,7 +298,7 @@ fn the_verifier_follows_changes_of_members_keys_and_rules() {
     let (taken, said) = verified(&[fr, de, ca]);
     assert!(taken && said.contains("PROVEN"), "{said}");
     let (taken, said) = verified(&[fr, de]);
-    assert!(!taken && said.contains("2 members cosigned"), "{said}");
+    assert!(!taken && said.contains("2 members countersigned"), "{said}");
 }
 
 /// Replaces a member's lost node, authorised by its recovery key.
@@ -422,20 +422,20 @@ fn both_verifiers_need_a_compared_digest_where_one_founder_is_left() {
     let mut own = FollowedList::new(&coalition.history.federation.genesis, KnownVoterRule::OWN_NODE, None);
     publish(&dir, own.prove(export).unwrap(), FILES_ALONE).unwrap();
 
-    assert!(coalition.problem(&dir).unwrap().contains("1 of the 3 founders cosigned"));
+    assert!(coalition.problem(&dir).unwrap().contains("1 of the 3 founders countersigned"));
     for known in [None, Some(with_all_founders.clone())] {
         let (taken, said) = verify_knowing(&python, &dir, &genesis, known);
-        assert!(!taken && said.contains("1 of the 3 known voters cosigned"), "{said}");
+        assert!(!taken && said.contains("1 of the 3 trusted members countersigned"), "{said}");
     }
     let (taken, said) = verify_knowing(&python, &dir, &genesis, Some(format!("3:{}", "0".repeat(64))));
     assert!(!taken && said.contains("does not have the digest"), "{said}");
     let (taken, said) = verify_knowing(&python, &dir, &genesis, Some(digest(&coalition.history)));
-    assert!(taken && said.contains("1 of the 1 known voters"), "{said}");
+    assert!(taken && said.contains("1 of the 1 trusted members"), "{said}");
 
     // A later starting point replaces the founders, but not the voters of a compared position.
     fs::write(home.path().join("genesis.json.start"), json!({ "digest": digest(&coalition.history) }).to_string())
         .unwrap();
     assert!(verify_knowing(&python, &dir, &genesis, None).0);
     let (taken, said) = verify_knowing(&python, &dir, &genesis, Some(with_all_founders));
-    assert!(!taken && said.contains("1 of the 3 known voters cosigned"), "{said}");
+    assert!(!taken && said.contains("1 of the 3 trusted members countersigned"), "{said}");
 }

@@ -55,7 +55,7 @@ fn the_name_leaves_a_folder_whose_position_stays() {
     assert_eq!((files_with("orlante"), files_with("dravenne"), now.problem(&dir)), (0, 0, None));
     assert_eq!(replayed(&dir, &index), full(&dir));
     for id in &annulled {
-        assert!(text(&contents(&dir), &format!("en/entry/{id}.html")).contains("Withheld, not yet agreed"));
+        assert!(text(&contents(&dir), &format!("en/entry/{id}.html")).contains("Withheld, not yet confirmed"));
     }
     assert_eq!(publish(export(&now, &agreed)).unwrap(), index);
     assert!(matches!(publish(agreed.export(Depth::Public)), Err(PublishError::AnnulmentMissing(_))));
@@ -125,9 +125,9 @@ fn the_independent_verifier_accepts_withheld_entries_only_with_their_annulment()
     for (forged, problem) in [
         (
             proof.replace("mistaken_identity", "court_annulment").into_bytes(),
-            "not in the log that the members cosigned",
+            "not in the log that the members countersigned",
         ),
-        (by_one.to_bytes(), "1 members cosigned the annulments, 2 are needed"),
+        (by_one.to_bytes(), "1 members countersigned the annulments, 2 are needed"),
     ] {
         fs::write(dir.join("proof.json"), forged).unwrap();
         let (taken, said) = independent::verify(&python, &dir, &genesis);

@@ -74,7 +74,7 @@ impl ListExtent {
         let Some(now) = now else { return Some(format!("{name} is missing")) };
         match (self.date.zip(now.date), self.position.zip(now.position)) {
             (_, Some((before, after))) if after < before => {
-                Some(format!("{name} is at position {after}, and was at {before} before"))
+                Some(format!("{name} is at version {after}, and was at {before} before"))
             }
             // The agreed list proves what it has lost, and members' folders of one position have different dates.
             (_, Some(_)) => None,

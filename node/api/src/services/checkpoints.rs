@@ -35,14 +35,14 @@ impl Checkpoints {
         }
         Err(status::of(AppError::Forbidden {
             reason: Reason::NotAVoter,
-            problem: format!("{member} has no vote: it does not cosign what the members decided"),
+            problem: format!("{member} has no vote: it does not countersign what the members decided"),
         }))
     }
 }
 
 fn not_cosigned(error: &CosignError) -> Status {
-    tracing::error!(%error, "nothing was cosigned");
-    Status::internal("nothing was cosigned")
+    tracing::error!(%error, "nothing was countersigned");
+    Status::internal("nothing was countersigned")
 }
 
 #[tonic::async_trait]
@@ -82,7 +82,7 @@ impl v1::checkpoint_service_server::CheckpointService for Checkpoints {
                 ));
             }
             if let Err(error) = cosigner.keep_offered(ours, &voters).await {
-                tracing::warn!(%member, %error, "a cosignature could not be stored");
+                tracing::warn!(%member, %error, "a countersignature could not be stored");
             }
         }
         // The member had another key at that position, or its new one is not loaded yet.
@@ -113,7 +113,10 @@ impl v1::checkpoint_service_server::CheckpointService for Checkpoints {
             v1::DigestKind::State => DigestKind::State,
             v1::DigestKind::Roster => DigestKind::Roster,
             v1::DigestKind::Unspecified => {
-                return Err(status::field("kind", FieldProblem::Required.explained("expected a state or the roster")));
+                return Err(status::field(
+                    "kind",
+                    FieldProblem::Required.explained("expected a state or the member list"),
+                ));
             }
         };
         let theirs = (!request.note.is_empty()).then(|| SignedCheckpoint::from_bytes(&request.note)).transpose();

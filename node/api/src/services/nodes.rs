@@ -191,7 +191,7 @@ impl v1::node_service_server::NodeService for Nodes {
         scope.touch(AccessedResource::resource("access-log").by("archive"));
         let before = convert::from_time("before", request.into_inner().before)?;
         let before = before.ok_or_else(|| {
-            status::field("before", FieldProblem::Required.explained("is missing: leaves from before when?"))
+            status::field("before", FieldProblem::Required.explained("is missing: log entries from before when?"))
         })?;
         let archive = move |node: Arc<Node>, _| async move {
             let done = node.access_log.archive_before(before).await.map_err(status::of)?;

@@ -42,7 +42,7 @@ pub(crate) fn ensure_federation(node: &comity_app::Node, theirs: &[u8]) -> Resul
         return Ok(());
     }
     Err(status::of(AppError::OtherFederation(format!(
-        "this node belongs to federation {ours}, yours to another: both must have the same genesis file"
+        "this node belongs to coalition {ours}, yours to another: both must have the same founding file"
     ))))
 }
 

@@ -1,4 +1,4 @@
-//! `docs/calls.md` is made from the table of RPCs and from the comments of the protos.
+//! `docs/reference/calls.md` is made from the table of RPCs and from the comments of the protos.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -90,5 +90,5 @@ fn tables() -> String {
 
 #[test]
 fn the_page_of_calls_is_made_from_the_table() {
-    comity_testkit::assert_generated("calls.md", &tables());
+    comity_testkit::assert_generated("reference/calls.md", &tables());
 }

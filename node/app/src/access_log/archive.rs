@@ -57,7 +57,7 @@ impl AccessLog {
         if before > earlier(comity_system::now(), self.settings.archive_age) {
             let days = self.settings.archive_age.as_secs() / (24 * 3_600);
             let problem = format!(
-                "leaves stay here for {days} days (access_log.archive_after_days): name an instant before that"
+                "log entries stay here for {days} days (access_log.archive_after_days): name an instant before that"
             );
             return Err(Violations::one("before", FieldProblem::invalid(problem)).into());
         }
@@ -73,7 +73,7 @@ impl AccessLog {
         let before = earlier(comity_system::now(), age.max(self.settings.archive_age));
         let overdue = Some(earlier(before, FILLS_FOR));
         while let Some(segment) = self.archive_in_task(before, overdue, Encoding::Gzip).await?.segment {
-            tracing::info!(first = segment.first, end = segment.end, "archived old leaves of the access log");
+            tracing::info!(first = segment.first, end = segment.end, "archived old entries of the access log");
         }
         Ok(())
     }
@@ -203,7 +203,7 @@ impl AccessLog {
         let bundle: Vec<u8> = pieces.try_concat().await?;
         let (written, read) = self.with_file(file, move |file| file.write(&bundle)).await?;
         if !self.proves(&read.header, &leaves).await? {
-            return Err(self.archive_error(&"the file does not prove the leaves that it is to hold").into());
+            return Err(self.archive_error(&"the file does not prove the log entries that it is to hold").into());
         }
         let segment = segment_of(file, &read);
         let name = segment.file.clone();

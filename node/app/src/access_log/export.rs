@@ -106,7 +106,7 @@ impl AccessLog {
         let (first, end) = match (named, asked.stretch) {
             (Some((first, _)), _) if first < archived => return Err(self.archived_in(first).await?),
             (Some((first, last)), _) if last < size => (first, last + 1),
-            (Some(_), _) => return Err(AppError::NotFound("leaf of the access log")),
+            (Some(_), _) => return Err(AppError::NotFound("entry of the access log")),
             (None, Some((first, end))) => (first.max(archived), end.min(size)),
             (None, None) => {
                 let (first, end) = self.leaves_between(&asked, size).await?;
@@ -155,7 +155,7 @@ impl AccessLog {
         let file = holds.map_or_else(|| "an archive".to_owned(), |segment| segment.file);
         Ok(AppError::Precondition {
             reason: Reason::LeafArchived,
-            problem: format!("leaf {leaf} is in {file}, which can be verified offline"),
+            problem: format!("log entry {leaf} is in {file}, which can be verified offline"),
         })
     }
 
@@ -264,7 +264,7 @@ impl Writer {
         }
         Ok(AppError::Conflict {
             reason: Reason::LeavesArchived,
-            problem: format!("leaf {leaf} and others were archived while they were exported: export again"),
+            problem: format!("log entry {leaf} and others were archived while they were exported: export again"),
         })
     }
 
@@ -280,5 +280,5 @@ impl Writer {
 }
 
 fn corrupt(leaf: u64, problem: String) -> InternalError {
-    InternalError::Corrupt { what: "access log", problem: format!("leaf {leaf}: {problem}") }
+    InternalError::Corrupt { what: "access log", problem: format!("log entry {leaf}: {problem}") }
 }

@@ -222,7 +222,7 @@ impl Writer {
         let wanted = usize::try_from(wanted).unwrap_or(usize::MAX);
         let envelopes = self.list.consensus.envelopes(first, wanted).await.map_err(unreadable)?;
         if envelopes.is_empty() {
-            return Err(missing("command", format!("leaf {first} is missing")).into());
+            return Err(missing("command", format!("log entry {first} is missing")).into());
         }
         let bytes = envelopes.iter().enumerate().flat_map(|(n, envelope)| separated(comma || n > 0, &text(envelope)));
         Ok((bytes.collect(), first + envelopes.len() as u64))

@@ -43,9 +43,11 @@ impl Approvals {
         // A batch that was never begun is refused instead, with a reason for its author.
         if outcome.is_none() && decision.struck.len() == set.items().len() {
             let problem = FieldProblem::TooMany { max: set.items().len() - 1 };
-            return Err(
-                Violations::one("set.struck", problem.explained("strikes every item: refuse the set instead")).into()
-            );
+            return Err(Violations::one(
+                "set.struck",
+                problem.explained("excludes every item: refuse the batch instead"),
+            )
+            .into());
         }
         // Without the key or a quorum, nothing is struck or sent.
         self.ballots.submitter.ensure_decision_key().await?;
@@ -83,8 +85,8 @@ impl Approvals {
     ) -> Result<(), AppError> {
         let carried_out = self.carry_out_batch(&approver, &id, &set, people).await;
         match &carried_out {
-            Err(AppError::Internal(error)) => tracing::error!(approval = id, %error, "a set is not finished"),
-            Err(error) => tracing::warn!(approval = id, reason = %error.reason(), "a set is not finished"),
+            Err(AppError::Internal(error)) => tracing::error!(approval = id, %error, "a batch is not finished"),
+            Err(error) => tracing::warn!(approval = id, reason = %error.reason(), "a batch is not finished"),
             Ok(_) => {}
         }
         let ending = match &carried_out {

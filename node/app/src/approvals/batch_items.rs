@@ -109,7 +109,7 @@ impl Approvals {
     ) -> Result<(Vec<ItemView>, String), AppError> {
         let view = self.outline(person, id).await?;
         let Action::Set(set) = &view.action else {
-            return Err(Violations::one("id", FieldProblem::invalid("is not a set, and has no items")).into());
+            return Err(Violations::one("id", FieldProblem::invalid("is not a batch, and has no items")).into());
         };
         ensure_items_exist("numbers", set, query.numbers.iter())?;
         let is_pending = view.approval.state == ApprovalState::Pending;

@@ -89,7 +89,7 @@ impl Approvals {
             (_, Some(decision)) if decision != BatchDecision::default() => {
                 return Err(Violations::one(
                     "set",
-                    FieldProblem::NotAllowed.explained("this approval has no items to strike or sign"),
+                    FieldProblem::NotAllowed.explained("this approval has no items to exclude or sign"),
                 )
                 .into());
             }

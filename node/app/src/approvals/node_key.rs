@@ -18,8 +18,8 @@ impl Approvals {
             return Ok(());
         }
         let problem = format!(
-            "the node key cannot be replaced while nothing is agreed ({} of {} nodes are reachable, and {} must cosign): until then, \
-             only the present key can prove an annulment or an invitation",
+            "the node key cannot be replaced while nothing is agreed ({} of {} nodes are reachable, and {} must \
+             countersign): until then, only the present key can prove an annulment or an invitation",
             quorum.reachable,
             quorum.nodes,
             quorum.needed_to_agree()

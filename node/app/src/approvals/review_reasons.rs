@@ -93,7 +93,8 @@ impl Approvals {
         let (entries, of_evidence) = self.examined(&asked.author, reviewed).await?;
         if tier < of_evidence.tier {
             let tier = of_evidence.tier;
-            let problem = format!("evidence in this case is {tier}: the reasons need at least that tier");
+            let problem =
+                format!("evidence in this case is {tier}: the reasons need at least that classification level");
             violations.push("marking.tier", FieldProblem::TierTooLow { tier }.explained(problem));
         }
         let chosen = Marking { compartments, ..Marking::originator_only(tier) };

@@ -45,7 +45,7 @@ pub(super) fn left_out(id: &str, name: String, error: AppError) -> Result<LeftOu
 pub(super) fn ensure_class(ballot: &Ballot, class: BallotClass) -> Result<(), AppError> {
     let why = match (BallotClass::of(&ballot.motion), class) {
         (Some(own), _) if own == class => return Ok(()),
-        (Some(BallotClass::Delistings), _) => "it is a delisting, and those have sets of their own (--delistings)",
+        (Some(BallotClass::Delistings), _) => "it is a delisting, and those have batches of their own (--delistings)",
         (Some(BallotClass::Listings), _) => "it is not a delisting",
         (None, _) => "it is decided by itself",
     };

@@ -60,8 +60,9 @@ impl Dossiers {
         let list = self.consensus.read(digest_of);
         // INVARIANT: an old proof cannot hide a delisting or an ended measure.
         if [size_before, list.size] != [enclosures.proof_size; 2] {
-            let problem = "the latest decisions are not in the proof: try again when enough members have cosigned them"
-                .to_owned();
+            let problem =
+                "the latest decisions are not in the proof: try again when enough members have countersigned them"
+                    .to_owned();
             return Err(AppError::Precondition { reason: Reason::NothingAgreed, problem });
         }
         let member = self.members.member();

@@ -213,7 +213,7 @@ impl Exchange {
         // try. A recipient may get no newer roster for long, so it skips this check.
         let known = |party: &MemberId| self.consensus.observes() || self.members.party(*party).is_some();
         if let Some(stranger) = discover.marking.releasable_to.iter().find(|party| !known(party)) {
-            return Err(format!("{} is releasable to {stranger}, which is not in the roster", discover.record));
+            return Err(format!("{} is releasable to {stranger}, which is not in the member list", discover.record));
         }
         if !discover.is_for(self.members.member()) {
             return Err(format!("{} is not releasable to this member, and was not released onward", discover.record));

@@ -75,7 +75,8 @@ impl Exchange {
             self.note_version(partner, resume_point.as_ref(), cannot_say).await?;
             return Ok(number);
         }
-        tracing::warn!(%partner, number, "the partner has numbers that this node's store did not give: all is told anew");
+        tracing::warn!(%partner, number, "the partner has numbers that this node's database did not give: all is \
+            told anew");
         // For a loss that nobody declared, but that the partner's numbers reveal.
         let undeclared =
             || RestoreMark { incarnation: self.access_log.stored.incarnation().number, at: comity_system::now() };

@@ -55,7 +55,7 @@ pub(super) fn ensure_partner(roster: &Roster, own: MemberId, party: MemberId, fi
     let known = roster.get(party).is_some_and(|standing| standing.status != MemberStatus::Expelled);
     if party == own || !known {
         let others: Vec<String> = partners(roster, own).map(|row| row.member.to_string()).collect();
-        let problem = format!("{party} is not a partner in this federation: expected one of {}", others.join(", "));
+        let problem = format!("{party} is not a partner in this coalition: expected one of {}", others.join(", "));
         return Err(Violations::one(field, FieldProblem::NotAPartner { party }.explained(problem)).into());
     }
     Ok(())
@@ -143,7 +143,7 @@ mod tests {
         let roster = history.state.roster();
         assert_eq!(those(|other| ensure_partner(roster, fr(), other, "with").is_ok()), ["CA", "DE", "OPCW"]);
         let refusal = ensure_partner(roster, fr(), member("AU"), "with").unwrap_err();
-        assert_eq!(refusal.to_string(), "with: AU is not a partner in this federation: expected one of DE, OPCW");
+        assert_eq!(refusal.to_string(), "with: AU is not a partner in this coalition: expected one of DE, OPCW");
     }
 
     #[test]

@@ -22,6 +22,8 @@ mod tests {
             |list_time: &str| warning(at(list_time), at("2026-11-23T12:00:00Z")).map(|warning| warning.to_string());
         assert_eq!(text("2026-11-23T11:55:00Z"), None);
         assert_eq!(text("2026-11-23T12:00:30Z"), None);
-        assert!(text("2026-11-25T12:00:00Z").unwrap().starts_with("list time is 48 h ahead of this node's clock: "));
+        assert!(
+            text("2026-11-25T12:00:00Z").unwrap().starts_with("confirmed time is 48 h ahead of this node's clock: ")
+        );
     }
 }

@@ -73,7 +73,7 @@ mod tests {
         assert_eq!((with_down(5, 1).warning(), with_down(40, 13).warning()), (None, None));
         let message = |nodes, down| with_down(nodes, down).warning().unwrap().to_string();
         let expected =
-            "26 of 40 nodes are reachable, 21 are needed to decide and 27 to agree. Ballots are still adopted";
+            "26 of 40 nodes are reachable, 21 are needed to decide and 27 to publish. Ballots are still adopted";
         assert!(message(40, 14).contains(expected) && message(40, 14).contains("since 2026-12-01T10:00:00"));
         assert!(message(40, 19).contains("still adopted") && message(40, 20).contains("Nothing can be decided"));
     }
@@ -82,7 +82,7 @@ mod tests {
     fn nodes_that_answer_and_do_not_cosign_cause_the_warning_too() {
         let quorum = |seconds| Quorum { unagreed_for: Duration::from_secs(seconds), ..with_down(5, 0) };
         assert_eq!(quorum(10).warning(), None);
-        assert!(quorum(61).warning().unwrap().to_string().contains("Too few of these nodes cosign"));
+        assert!(quorum(61).warning().unwrap().to_string().contains("Too few of these nodes countersign"));
     }
 
     #[test]

@@ -145,7 +145,7 @@ impl Recalls {
                     return Err(AppError::NotFound(record.kind().as_str()));
                 }
                 let names: Vec<String> = parties.iter().map(ToString::to_string).collect();
-                format!("recall {record}, which this node's store has lost, from {}", names.join(", "))
+                format!("recall {record}, which this node's database has lost, from {}", names.join(", "))
             }
             None => {
                 if !self.record_visibility.may_see_lost(author) {
@@ -156,7 +156,7 @@ impl Recalls {
                     return Err(nothing_lost());
                 }
                 let records = counted(found, "record");
-                format!("recall {records} that this node's store has lost from everybody who holds them")
+                format!("recall {records} that this node's database has lost from everybody who holds them")
             }
         };
         let marking = self.record_visibility.marking_of_lost();
@@ -231,7 +231,8 @@ fn not_cleared() -> AppError {
     AppError::Forbidden {
         reason: Reason::NotCleared,
         problem:
-            "how secret a lost record was is lost, too: only who is cleared for this node's highest tier sees them"
+            "how secret a lost record was is lost, too: only who is cleared for this node's highest classification \
+             level sees them"
                 .into(),
     }
 }
@@ -240,7 +241,7 @@ fn nothing_lost() -> AppError {
     AppError::Precondition {
         reason: Reason::NothingToRecall,
         problem:
-            "no partner has said that it holds a record which this node's store has lost and which is not recalled"
+            "no partner has said that it holds a record which this node's database has lost and which is not recalled"
                 .into(),
     }
 }

@@ -86,7 +86,9 @@ impl Recalls {
         }
         if all.is_empty() {
             let problem = match self.may_hold_any(party).await? {
-                true => format!("since a loss of this node's store, nobody knows what {party} holds: name the records"),
+                true => {
+                    format!("since a loss of this node's database, nobody knows what {party} holds: name the records")
+                }
                 false if self.record_reader.may_hold_more(author, party).await? => {
                     format!(
                         "nothing can be taken back, but {party} may hold records that this node has lost: recall those"

@@ -230,7 +230,8 @@ impl RollbackCheck {
             return Ok(());
         }
         let problem = format!(
-            "{heard} members have said what they saw of the access log, {needed} must have: the others could not cosign it"
+            "{heard} members have said what they saw of the access log, {needed} must have: the others could not \
+             countersign it"
         );
         Err(AppError::Precondition { reason: Reason::TooFewHeard, problem })
     }
@@ -286,7 +287,7 @@ impl RollbackCheck {
 }
 
 fn range(lost: &LostRange) -> String {
-    format!("leaves {} to {} of {}", lost.first, lost.end.saturating_sub(1), lost.origin)
+    format!("log entries {} to {} of {}", lost.first, lost.end.saturating_sub(1), lost.origin)
 }
 
 fn nothing_lost() -> AppError {

@@ -138,7 +138,8 @@ fn make(
     print(&format!("wrote {}\n{}", path.display(), describe(&manifest)));
     if !is_key_known {
         print(
-            "warning: keys.node is not in the roster yet, so this backup cannot be restored until the members have agreed on that key",
+            "warning: keys.node is not in the member list yet, so this backup cannot be restored until the members \
+             have agreed on that key",
         );
     }
     if manifest.damage.is_empty() { Ok(()) } else { Err(BackupError::Damaged { path, damage: manifest.damage }) }
@@ -168,7 +169,7 @@ fn write(
     };
     if let Some(Dump { additions, .. }) = dump.as_ref().filter(|dump| !dump.additions.is_empty()) {
         print(&format!(
-            "warning: others have added to the store: {}. The dump loads only into a database that has the \
+            "warning: others have added to the database: {}. The dump loads only into a database that has the \
              extensions, functions and roles which these need: try it with `comity-node backup verify --rehearse`",
             additions.join(", ")
         ));

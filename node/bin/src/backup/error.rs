@@ -23,7 +23,9 @@ pub(crate) enum BackupError {
     DataDir { path: PathBuf, source: io::Error },
     #[error("backup.dir {path} cannot be used: it must be a folder that belongs to the node's user")]
     Folder { path: PathBuf, source: io::Error },
-    #[error("no backup was made, because the store in {path} was restored and is not in use yet: start the node first")]
+    #[error(
+        "no backup was made, because the database in {path} was restored and is not in use yet: start the node first"
+    )]
     Restored { path: PathBuf },
     #[error("another backup is being written to {path}: wait until it has ended")]
     Running { path: PathBuf },
@@ -53,7 +55,7 @@ pub(crate) enum BackupError {
          `comity-node doctor`"
     )]
     WrongKey(KeyFileError),
-    #[error("no backup was made, because the store's key was replaced during the dump: repeat this")]
+    #[error("no backup was made, because the database key was replaced during the dump: repeat this")]
     KeyReplaced,
     #[error("the system gives this command no threads or files")]
     Runtime(#[source] io::Error),
@@ -61,7 +63,7 @@ pub(crate) enum BackupError {
     Rehearsal(#[from] RehearsalError),
     #[error(transparent)]
     Password(#[from] Box<StartError>),
-    #[error("genesis {path}: {problem}")]
+    #[error("founding file {path}: {problem}")]
     Genesis { path: PathBuf, problem: String },
     #[error("{path} has no backup: make one with `comity-node backup`, or name the file")]
     NoBackup { path: PathBuf },

@@ -79,7 +79,8 @@ pub(crate) enum Damage {
     #[error("national.db is damaged ({problem}): restore the last good backup, as `comity-node restore --help` says")]
     Database { problem: String },
     #[error(
-        "the access log lacks {}, missing or changed, beginning with {first}: put back a copy, as docs/backup.md says",
+        "the access log lacks {}, missing or changed, beginning with {first}: put back a copy, as \
+         docs/reference/backups.md says",
         counted(*count, "archive")
     )]
     Archives { count: usize, first: String },
@@ -88,7 +89,7 @@ pub(crate) enum Damage {
 /// A complete backup, but not one of this member.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum ForeignBackup {
-    #[error("the backup is of federation {found}, not {expected}: take one of this federation")]
+    #[error("the backup is of coalition {found}, not {expected}: take one of this coalition")]
     OtherFederation { found: Hex32, expected: Hex32 },
     #[error("the backup is of member {found}, not {expected}: take one of {expected}'s node")]
     OtherMember { found: MemberId, expected: MemberId },

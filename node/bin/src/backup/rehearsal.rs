@@ -89,7 +89,7 @@ impl Rehearsal<'_> {
         Ok(vec![
             (
                 "rehearsal",
-                format!("the store opens with schema version {SCHEMA_VERSION}, and its copy is deleted again"),
+                format!("the database opens with schema version {SCHEMA_VERSION}, and its copy is deleted again"),
             ),
             ("read", format!("{own}, and {} of partners", counted(copies, "record"))),
             ("not tested", NOT_TESTED.to_owned()),

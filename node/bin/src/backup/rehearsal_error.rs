@@ -10,7 +10,7 @@ use comity_store::{Contents, OpenError, ScratchError};
 pub(crate) enum RehearsalError {
     #[error("this backup has a dump of PostgreSQL: name an empty database for it with --scratch-database URL")]
     NeedsDatabase,
-    #[error("--scratch-database: the store of this backup is in SQLite, so leave the option out")]
+    #[error("--scratch-database: the database of this backup is in SQLite, so leave the option out")]
     NeedsNoDatabase,
     #[error("this backup has no dump of PostgreSQL, so it cannot be rehearsed: make one with `comity-node backup`")]
     NoDump,
@@ -19,12 +19,12 @@ pub(crate) enum RehearsalError {
     #[error("the database of --scratch-database was not used")]
     Scratch(#[from] ScratchError),
     #[error(
-        "the scratch database could not be emptied, and may still have the store: repeat this, or drop the database"
+        "the scratch database could not be emptied, and may still have the database: repeat this, or drop the database"
     )]
     NotEmptied(#[source] ScratchError),
     #[error("the temporary folder {path} cannot be used: set TMPDIR to another one")]
     Folder { path: PathBuf, source: io::Error },
-    #[error("{path} could not be deleted, and may still have the store without its key: delete it yourself")]
+    #[error("{path} could not be deleted, and may still have the database without its key: delete it yourself")]
     NotDeleted { path: PathBuf, source: io::Error },
     #[error("{path} has {free_mb} MB free, and the rehearsal needs {needed_mb} MB: set TMPDIR to a larger disk")]
     NoRoom { path: PathBuf, free_mb: u64, needed_mb: u64 },
@@ -38,10 +38,11 @@ pub(crate) enum RehearsalError {
     NotLoaded,
     #[error("the rehearsal has failed, because after loading the dump {found}: make a new backup, and rehearse that")]
     Incomplete { found: Contents },
-    #[error("the rehearsal has failed, because the store of this backup does not open: rehearse another backup")]
+    #[error("the rehearsal has failed, because the database of this backup does not open: rehearse another backup")]
     NotOpened(#[source] Box<OpenError>),
     #[error(
-        "the rehearsal has failed: {} cannot be read{}. Rehearse an older backup, and see docs/backup.md on corruption",
+        "the rehearsal has failed: {} cannot be read{}. Rehearse an older backup, and see docs/reference/backups.md \
+         on corruption",
         counted(*unreadable, "record"),
         damage.as_ref().map(|damage| format!(", and {damage}")).unwrap_or_default()
     )]

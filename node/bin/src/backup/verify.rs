@@ -24,13 +24,13 @@ pub(super) struct VerifyArgs {
     pub(super) keys: PathBuf,
     #[command(flatten)]
     pub(super) config: ConfigFile,
-    /// The federation's genesis, on a machine without the node's configuration
+    /// The coalition's founding file, on a machine without the node's configuration
     #[arg(long, value_name = "FILE", requires = "file", conflicts_with = "config")]
     pub(super) genesis: Option<PathBuf>,
-    /// A public node key of your member that the genesis does not have: node_key in its member.json
+    /// A public node key of your member that the founding file does not have: node_key in its member.json
     #[arg(long, value_name = "HEX", requires = "genesis")]
     pub(super) node_key: Option<PublicKey>,
-    /// Also restore the store into a temporary folder, read every record, and delete it again
+    /// Also restore the database into a temporary folder, read every record, and delete it again
     #[arg(long)]
     pub(super) rehearse: bool,
     /// With PostgreSQL: an empty database for the rehearsal. Give its password in PGPASSWORD
@@ -99,7 +99,7 @@ fn newest(config_path: &Path, config: &Config) -> Result<PathBuf, BackupError> {
 pub(super) fn describe(manifest: &Manifest) -> String {
     let mut rows = vec![
         ("member", manifest.member.to_string()),
-        ("federation", manifest.federation.to_string()),
+        ("coalition", manifest.federation.to_string()),
         ("made", format!("{}, by version {}", manifest.created_at, manifest.version)),
         ("contents", format!("{} files, {:.1} MB", manifest.files, manifest.bytes as f64 / 1e6)),
     ];

@@ -20,7 +20,7 @@ pub(crate) const GOOD: &str = r#"
     listen = "127.0.0.1:7102"
 "#;
 
-fn load(text: &str, variables: &[(&str, &str)]) -> Result<Config, ConfigError> {
+pub(super) fn load(text: &str, variables: &[(&str, &str)]) -> Result<Config, ConfigError> {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("node.toml");
     std::fs::write(&path, text).unwrap();
@@ -132,12 +132,6 @@ fn unusable_receipt_and_cosigning_times_are_reported() {
     let (key, problem) = unfit("[list]\ncosign_interval_ms = 86400000").unwrap();
     assert!(key == "list" && problem.contains("write 500"), "{problem}");
     assert_eq!(unfit("[exchange]\nreceipt_timeout_ms = 1000\n[list]\ncosign_interval_ms = 60000"), None);
-}
-
-#[test]
-fn the_sample_configuration_is_valid() {
-    let sample = concat!(env!("CARGO_MANIFEST_DIR"), "/../../deploy/node.toml");
-    Config::load(Path::new(sample), std::iter::empty()).unwrap();
 }
 
 #[test]

@@ -34,7 +34,7 @@ pub(super) fn check(installation: &Installation<'_>, has_access: bool) -> (Optio
         findings.push(Finding::failed("configuration", format!("{key}: {problem}"), installation.edit()));
     }
     if findings.is_empty() {
-        let message = format!("node of {} in federation {}", config.member, materials.genesis.federation());
+        let message = format!("node of {} in coalition {}", config.member, materials.genesis.federation());
         findings.push(Finding::ok("configuration", message));
     }
     // With the stored revocation lists, a revoked certificate is refused here as by the node.
@@ -57,7 +57,7 @@ pub(super) fn check(installation: &Installation<'_>, has_access: bool) -> (Optio
     findings.push(match materials.ensure_fit_last(config) {
         // The chain is checked after the keys, and was reported above.
         Ok(()) | Err(StartError::Chain { .. } | StartError::WrongAuthority { .. }) => {
-            Finding::ok("keys", "the signing keys are those of the roster")
+            Finding::ok("keys", "the signing keys are those of the member list")
         }
         Err(error) => refusal_finding(installation, &error),
     });
@@ -93,7 +93,7 @@ fn refusal_finding(installation: &Installation<'_>, error: &StartError) -> Findi
         StartError::CertificateEnded { .. } => Finding::failed("certificate", message, installation.renew()),
         StartError::SigningKey(_) | StartError::UnfitKey(_) if !config.sealed.names().is_empty() => {
             let message = format!("{message}. The keys are sealed: only root can open them while the node is down");
-            Finding::failed("keys", message, "less /usr/share/doc/comity/docs/sealed-keys.md")
+            Finding::failed("keys", message, "less /usr/share/doc/comity/docs/how-to/seal-keys.md")
         }
         StartError::SigningKey(_) | StartError::UnfitKey(_) => {
             let row = crate::keys::signing_key_files::last_row(config);

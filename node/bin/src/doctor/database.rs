@@ -63,7 +63,7 @@ fn fix_for(damaged: &Path) -> String {
 fn store(installation: &Installation<'_>, is_down: bool, runtime: &Runtime) -> (Finding, bool) {
     let config = installation.config;
     let Some(genesis) = std::fs::read(&config.genesis).ok().and_then(|bytes| Genesis::from_bytes(&bytes).ok()) else {
-        return (Finding::skipped(CHECK, "it needs the genesis"), false);
+        return (Finding::skipped(CHECK, "it needs the founding file"), false);
     };
     let location = match store_location(config) {
         Ok(location) => location,
@@ -85,15 +85,15 @@ fn store(installation: &Installation<'_>, is_down: bool, runtime: &Runtime) -> (
         }
         Ok(Some(version)) => {
             let figures = found.map(|found| format!("\n{found}")).unwrap_or_default();
-            let message = format!("{kind}, schema version {version}; the store's key opens it{unchecked}{figures}");
+            let message = format!("{kind}, schema version {version}; the database key opens it{unchecked}{figures}");
             Finding::ok(CHECK, message)
         }
         Ok(None) if had_store => Finding::failed(
             CHECK,
-            format!("{kind}: the national store is missing or empty, but this node has had one"),
+            format!("{kind}: the national database is missing or empty, but this node has had one"),
             RESTORE,
         ),
-        Ok(None) => Finding::ok(CHECK, format!("{kind}, still empty: the first start makes the store")),
+        Ok(None) => Finding::ok(CHECK, format!("{kind}, still empty: the first start makes the database")),
         Err(error) => {
             let fix = match &error {
                 OpenError::NewerSchema { .. } => "apt install ./comity_NEWER_VERSION.deb".to_owned(),

@@ -38,7 +38,7 @@ pub(super) fn quorum(partners: &[Partner], status: Option<&LocalStatus>) -> Find
     let (nodes, reachable) = (voters().count() + 1, voters().filter(|partner| partner.probe().is_some()).count() + 1);
     let needed = Genesis::cosigners_needed(nodes);
     let message = format!(
-        "{reachable} of {nodes} nodes, counting this one; {} are needed to decide and {needed} to agree",
+        "{reachable} of {nodes} nodes, counting this one; {} are needed to decide and {needed} to publish",
         nodes / 2 + 1
     );
     let warnings =

@@ -23,7 +23,7 @@ impl Installation<'_> {
 
     pub(super) fn restore_key(&self) -> String {
         let restore = self.command("restore BACKUP --keys KEYS_FOLDER --store-only");
-        format!("{restore}   # backups have the store's key, and the store stays")
+        format!("{restore}   # backups have the database key, and the database stays")
     }
 
     pub(super) fn edit(&self) -> String {

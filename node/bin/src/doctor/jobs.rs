@@ -32,7 +32,7 @@ pub(super) fn check(installation: &Installation<'_>, is_serving: bool) -> Vec<Fi
 impl Job {
     fn missing(&self, installation: &Installation<'_>) -> Finding {
         let file = quote(&installation.config.data_dir.join(LOST_JOBS_FILE));
-        let fix = format!("pager /usr/share/doc/comity/docs/{}   # or, to do without it: rm {file}", self.page);
+        let fix = format!("pager /usr/share/doc/comity/{}   # or, to do without it: rm {file}", self.page);
         Finding::warning(CHECK, "it ran on the lost machine, and does not run on this one", fix)
     }
 
@@ -84,7 +84,7 @@ impl Job {
     }
 
     fn not_set_up(&self, error: &dyn std::error::Error) -> Finding {
-        let fix = format!("pager /usr/share/doc/comity/docs/{}", self.page);
+        let fix = format!("pager /usr/share/doc/comity/{}", self.page);
         Finding::warning(CHECK, format!("it is enabled, but not set up: {error}"), fix)
     }
 
@@ -96,7 +96,7 @@ impl Job {
         let mut steps = vec![installation.renew_with_authority()];
         steps.push(format!("install -m 644 {folder}/{name} {}", quote(&context.certificate)));
         steps.extend(context.member.iter().map(|path| format!("install -m 644 {folder}/member.json {}", quote(path))));
-        steps.push(format!("systemctl restart {}   # otherwise see docs/{}", self.service, self.page));
+        steps.push(format!("systemctl restart {}   # otherwise see {}", self.service, self.page));
         steps.join(" && ")
     }
 }

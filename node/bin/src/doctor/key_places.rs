@@ -41,7 +41,7 @@ fn of_refusal(installation: &Installation<'_>, error: &std::io::Error) -> Findin
             "mv {folder} {folder}.refused && rm /etc/systemd/system/comity-*.service.d/sealed-keys.conf && systemctl \
              daemon-reload"
         );
-        return Finding::failed("keys", format!("{refusal}. The store's key is back, so go on without sealing"), fix);
+        return Finding::failed("keys", format!("{refusal}. The database key is back, so go on without sealing"), fix);
     }
     let message = format!(
         "{refusal}. First try to make the TPM work again: `apt install {TPM_LIBRARIES}`, or undo a change of the \

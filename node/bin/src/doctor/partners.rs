@@ -95,9 +95,10 @@ impl Partner {
             Outcome::Failed(ProbeFailure::Tls(problem)) => {
                 (format!("TLS: {endpoint}: {problem}"), ask("comity-node doctor"))
             }
-            Outcome::Failed(ProbeFailure::OtherFederation) => {
-                (format!("federation: the node at {endpoint} has another genesis"), ask("comity-node config check"))
-            }
+            Outcome::Failed(ProbeFailure::OtherFederation) => (
+                format!("coalition: the node at {endpoint} has another founding file"),
+                ask("comity-node config check"),
+            ),
             Outcome::Failed(ProbeFailure::Call(problem)) => {
                 (format!("call: {endpoint}: {problem}"), ask("comity-node doctor"))
             }

@@ -22,8 +22,18 @@ pub(crate) struct Job {
 }
 
 pub(crate) const JOBS: [Job; 2] = [
-    Job { switch: "comity-import.timer", service: "comity-import", role: Role::Operator, page: "daily-import.md" },
-    Job { switch: "comity-audit-log", service: "comity-audit-log", role: Role::Auditor, page: "audit-review.md" },
+    Job {
+        switch: "comity-import.timer",
+        service: "comity-import",
+        role: Role::Operator,
+        page: "docs/how-to/import-daily.md",
+    },
+    Job {
+        switch: "comity-audit-log",
+        service: "comity-audit-log",
+        role: Role::Auditor,
+        page: "docs/how-to/send-log-to-siem.md",
+    },
 ];
 
 impl Job {

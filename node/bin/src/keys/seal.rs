@@ -33,7 +33,7 @@ pub(crate) struct Args {
     /// Also seal these signing keys or PINs, which then never lie on this disk. The files stay where they are
     #[arg(value_name = "FILE")]
     files: Vec<PathBuf>,
-    /// Replace the sealed store key by one that was never on a disk
+    /// Replace the sealed database key by one that was never on a disk
     #[arg(long)]
     new_store_key: bool,
     /// Turn the credentials back into files
@@ -47,13 +47,16 @@ pub(crate) enum SealError {
     NotRoot,
     #[error("{}: not the name of a key of this node, of one that rotate-keys made, or of a file NAME.pin", .0.display())]
     UnknownName(PathBuf),
-    #[error("{}: is not the sealed store key, and nothing was changed: move the wrong one of the two away", .0.display())]
+    #[error("{}: is not the sealed database key, and nothing was changed: move the wrong one of the two \
+        away", .0.display())]
     TwoStoreKeys(PathBuf),
-    #[error("the store's key is not sealed: first run `comity-node seal`")]
+    #[error("the database key is not sealed: first run `comity-node seal`")]
     NotSealed,
     #[error("systemd has not given {0} to the node, and no key was deleted: see `systemctl cat comity-node`")]
     NotLoaded(String),
-    #[error("the node has not opened its store, so both store keys stay: run `comity-node doctor`, then repeat this")]
+    #[error(
+        "the node has not opened its database, so both database keys stay: run `comity-node doctor`, then repeat this"
+    )]
     NotOpened,
     #[error(transparent)]
     Config(#[from] ConfigError),
@@ -78,7 +81,7 @@ pub(crate) fn run(args: &Args) -> Result<(), SealError> {
         undo(&config, user).map(|()| "the keys are files again".to_owned())?
     } else if args.new_store_key {
         let why_no_tpm = replace_store_key(&config)?;
-        format!("the store has a new key; make a backup now\n{}", strength(&config, why_no_tpm))
+        format!("the database has a new key; make a backup now\n{}", strength(&config, why_no_tpm))
     } else {
         let why_no_tpm = seal(&config, user, &args.files)?;
         format!("sealed: {}\n{}", config.sealed.names().join(", "), strength(&config, why_no_tpm))

@@ -95,7 +95,7 @@ impl SealedKeys {
             Err(error) if self.protection(name) == Some(Protection::Tpm) => {
                 return Err(io::Error::other(format!(
                     "{name} is sealed with the TPM, which cannot be used now, and was not replaced ({error}): see \
-                     docs/sealed-keys.md"
+                     docs/how-to/seal-keys.md"
                 )));
             }
             Err(error) => (encrypt("host")?, Some(error)),

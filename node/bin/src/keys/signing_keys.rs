@@ -30,7 +30,8 @@ const LOOK_EVERY: Duration = Duration::from_secs(2);
 
 /// A key is not the one of the roster.
 #[derive(Debug, thiserror::Error)]
-#[error("{setting} {}: it is {what}; the roster names key {expected} of {member} there: replace the file by the one with that key{hint}", path.display())]
+#[error("{setting} {}: it is {what}; the member list names key {expected} of {member} there: replace the file by the \
+    one with that key{hint}", path.display())]
 pub struct UnfitKey {
     setting: &'static str,
     path: PathBuf,
@@ -69,7 +70,7 @@ impl fmt::Display for WrongKey {
             Self::Recovery => f.write_str("the recovery key, which does not belong on a node"),
             Self::Former(key) => write!(f, "key {key}, which was replaced, or is another member's"),
             Self::Unknown(key) => {
-                write!(f, "key {key}, which the roster does not know: of another federation, or not agreed yet")
+                write!(f, "key {key}, which the member list does not know: of another coalition, or not agreed yet")
             }
         }
     }
@@ -190,7 +191,7 @@ fn keep(data_dir: &Path, row: &RosterMember) -> bool {
     }
     let written = file::write(&file, &bytes, file::ORDINARY);
     if let Err(error) = &written {
-        tracing::warn!(%error, "{} could not be written: `config check` uses an older roster", file.display());
+        tracing::warn!(%error, "{} could not be written: `config check` uses an older member list", file.display());
     }
     written.is_ok()
 }
@@ -244,7 +245,8 @@ fn switch_keys(node: &Node, config: &Config, row: &RosterMember) -> Result<(), S
     if ids(&keys) != ids(&held) {
         let [node_key, decision_key] = ids(&keys);
         node.replace_signing_keys(keys);
-        tracing::info!(setting = "keys", %node_key, %decision_key, "reloaded: the signing keys that the roster names");
+        tracing::info!(setting = "keys", %node_key, %decision_key, "reloaded: the signing keys that the member \
+            list names");
     }
     updated
 }

@@ -48,7 +48,7 @@ fn each_wrong_key_is_named_with_its_file() {
     );
     assert!(refused(&now, &node, &recovery).starts_with("keys.decision signing-decision.key: it is the recovery key"));
     assert!(refused(&now, &former, &decision).contains("which was replaced"));
-    assert!(refused(&now, &stranger, &decision).contains("which the roster does not know"));
+    assert!(refused(&now, &stranger, &decision).contains("which the member list does not know"));
     assert!(refused(&now, &stranger, &decision).contains(&KeyId::of(&node.verifying_key()).to_string()));
 
     // A row from before the log: other keys may be right by now, exchanged ones never are.

@@ -201,7 +201,7 @@ mod tests {
         };
         let all = history.accepted.len() as u64;
         assert_eq!([all - 1, all, all].map(|commands| start(Some(0), commands).unwrap()), [true, true, false]);
-        assert!(start(None, all).unwrap(), "without a kept roster");
+        assert!(start(None, all).unwrap(), "without a kept member list");
         fs::remove_file(&log).unwrap();
         assert_eq!([0, all, all].map(|commands| start(Some(0), commands).unwrap()), [true, true, false]);
         fs::remove_file(&path).unwrap();

@@ -157,15 +157,16 @@ async fn open_store(
             why.clone_into(&mut logged);
             tracing::warn!(
                 why,
-                "the national store's server (store.url) is unreachable: waiting for it, and serving nothing meanwhile"
+                "the national database's server (store.url) is unreachable: waiting for it, and serving \
+                 nothing meanwhile"
             );
         }
-        waits(format!("the national store's server (store.url), which is unreachable: {why}"));
+        waits(format!("the national database's server (store.url), which is unreachable: {why}"));
     };
     loop {
         location.wait_until_there(&mut away).await?;
         if matches!(location, StoreLocation::Server(_)) {
-            waits("the national store, until no other node or program holds it: the log says more".to_owned());
+            waits("the national database, until no other node or program holds it: the log says more".to_owned());
         }
         let opened = NationalStore::open(
             &location,

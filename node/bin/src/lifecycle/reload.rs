@@ -253,7 +253,7 @@ impl ActiveSettings {
             .bootstrap
             .adopt(verified, |list| consensus.take_up_roster(list.state))
             .map_err(|source| ReloadError::Roster { path: path.to_owned(), source })?;
-        Ok(is_news.then(|| format!("the roster as of command {commands}")))
+        Ok(is_news.then(|| format!("the member list as of command {commands}")))
     }
 
     /// A node that is behind may not know its member's newer root yet. Then the chain in force lacks its root, too, and another certificate

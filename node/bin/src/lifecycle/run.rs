@@ -219,7 +219,8 @@ pub(crate) async fn run(
             Ok(())
         }
         () = fell_behind(&node) => {
-            tracing::error!("a member cosigned more of the access log than is here, or than consensus.db remembers: nothing is served any more");
+            tracing::error!("a member countersigned more of the access log than is here, or than consensus.db \
+                remembers: nothing is served any more");
             Err(StartError::Behind)
         }
         // INVARIANT: only one node serves a store, and only while the store has all that it acknowledged.
@@ -281,12 +282,13 @@ async fn stored_revocations(config: &Config, trust: &SharedTrust) -> Result<Revo
 fn without_store(end: LeaseEnd) -> Result<(), StartError> {
     match end {
         LeaseEnd::Taken => {
-            tracing::error!("another node has taken the national store: stopping");
+            tracing::error!("another node has taken the national database: stopping");
             Ok(())
         }
         LeaseEnd::WentBack | LeaseEnd::WentBackUnnoted => {
             tracing::error!(
-                "the national store was rolled back, as after a failover to a standby that lacks the last commits. {STORE_ROLLED_BACK_ADVICE}"
+                "the national database was rolled back, as after a failover to a standby that lacks the last commits. \
+                 {STORE_ROLLED_BACK_ADVICE}"
             );
             Err(StartError::Store(StoreError::from(end).into()))
         }

@@ -21,11 +21,11 @@ pub enum StartError {
     Config(#[from] ConfigError),
     #[error(transparent)]
     Notify(#[from] crate::monitoring::notify::TestError),
-    #[error("genesis {path}: {source}")]
+    #[error("founding file {path}: {source}")]
     GenesisFile { path: PathBuf, source: std::io::Error },
-    #[error("genesis {path}: {source}")]
+    #[error("founding file {path}: {source}")]
     Genesis { path: PathBuf, source: Violations },
-    #[error("{member} is not in the genesis {path}: expected one of {known}")]
+    #[error("{member} is not in the founding file {path}: expected one of {known}")]
     NotInGenesis { member: MemberId, path: PathBuf, known: String },
     #[error("bootstrap {path}: {source}")]
     Bootstrap { path: PathBuf, source: Box<UnprovenExport> },
@@ -36,9 +36,9 @@ pub enum StartError {
     BootstrapNotCompared { path: PathBuf, compared: PathBuf, source: Box<UnprovenExport> },
     #[error("{setting} {path}: {problem}: run `comity member join` again")]
     Joining { setting: &'static str, path: PathBuf, problem: String },
-    #[error("roster: roots_pem of {member}: not a PEM certificate")]
+    #[error("member list: roots_pem of {member}: not a PEM certificate")]
     Root { member: MemberId },
-    #[error("genesis: {0}")]
+    #[error("founding file: {0}")]
     Trust(#[from] InvalidTrust),
     #[error("{}", with_issue_command(.0))]
     Credentials(#[from] CredentialsError),
@@ -97,8 +97,9 @@ pub enum StartError {
     #[error(transparent)]
     Unconfirmed(AppError),
     #[error(
-        "the access log was rolled back or rewritten, or consensus.db was rolled back: other members cosigned more than is known here. Start \
-         the node again: it reports what is missing, and serves nothing until that is restored or, for the access log, declared lost"
+        "the access log was rolled back or rewritten, or consensus.db was rolled back: other members countersigned \
+         more than is known here. Start the node again: it reports what is missing, and serves nothing until that is \
+         restored or, for the access log, declared lost"
     )]
     Behind,
     #[error("this node has stopped following the list, and must open its log again: {cause}")]

@@ -34,7 +34,7 @@ pub(crate) enum FirewallError {
     Start(#[from] StartError),
     #[error("the node's files cannot be read as its user: {0}")]
     User(#[from] std::io::Error),
-    #[error("--from {0}: there is no such partner in the roster")]
+    #[error("--from {0}: there is no such partner in the member list")]
     NoPartner(MemberId),
     #[error(
         "no address is known for {0}, and the rules would lock them out: correct this machine's DNS, or add --from CODE=ADDRESS for each"

@@ -100,7 +100,8 @@ impl LocalStatus {
                 Some("too few members have reported how much of the access log they have seen: see comity node status")
             }
             Standing::Behind => Some(
-                "the national store lacks its last writes, for example after a restore or a failover, or is missing: see comity node restore --help",
+                "the national database lacks its last writes, for example after a restore or a failover, or is \
+                 missing: see comity node restore --help",
             ),
             Standing::ConsensusRolledBack => {
                 Some("consensus.db came from a backup, or is missing: see comity node restore --help")

@@ -89,7 +89,7 @@ fn log_serving_state(state: &ServingState) {
             );
         }
         ServingState::Behind { lost, .. } if lost.is_empty() => {
-            tracing::error!("the national store was rolled back. {STORE_ROLLED_BACK_ADVICE}");
+            tracing::error!("the national database was rolled back. {STORE_ROLLED_BACK_ADVICE}");
         }
         ServingState::Behind { lost, .. } => {
             for lost in lost {
@@ -97,7 +97,8 @@ fn log_serving_state(state: &ServingState) {
                     origin = lost.origin,
                     first = lost.first,
                     end = lost.end,
-                    "the access log was rolled back or rewritten: leaves that it had are missing. {STORE_ROLLED_BACK_ADVICE}"
+                    "the access log was rolled back or rewritten: log entries that it had are missing. \
+                     {STORE_ROLLED_BACK_ADVICE}"
                 );
             }
         }

@@ -23,8 +23,8 @@ pub(crate) struct Args {
     /// The members have adopted the keys in the keys folder for your next node, so the recovery key signs nothing
     #[arg(long, conflicts_with_all = ["stolen", "not_stolen", "recovery_key"])]
     pub(super) by_ballot: bool,
-    /// The node is installed here and stopped: restore only its national store, or only the store's key if just that
-    /// is lost
+    /// The node is installed here and stopped: restore only its national database, or only the database key if just
+    /// that is lost
     #[arg(long, conflicts_with_all = ["invitation", "by_ballot", "member", "federation", "endpoint", "stolen", "not_stolen", "token", "root", "console", "days"])]
     pub(super) store_only: bool,
     /// A copy of the lost data folder's file `erasures`, which names what was destroyed, withdrawn or erased since the
@@ -43,7 +43,7 @@ pub(crate) struct Args {
     /// With PostgreSQL: go on although the database is empty or half loaded. The records that it lacks are lost
     #[arg(long, requires = "database_restored")]
     pub(super) incomplete_ok: bool,
-    /// Restore the backup although it has found corruption in the store or its archives
+    /// Restore the backup although it has found corruption in the database or its archives
     #[arg(long)]
     pub(super) damaged_ok: bool,
     #[command(flatten)]

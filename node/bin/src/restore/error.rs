@@ -40,13 +40,14 @@ pub(crate) enum RestoreError {
     #[error("backup {path} was replaced while it was read: run the command again")]
     Replaced { path: PathBuf },
     #[error(
-        "the backup has no database, because the store is in PostgreSQL. Restore that with the server's own tools (pg_restore, or a base \
-         backup and its write-ahead logs) to its newest state, then repeat this command with --database-restored"
+        "the backup has no database, because this node uses PostgreSQL. Restore that with the server's own tools \
+         (pg_restore, or a base backup and its write-ahead logs) to its newest state, then repeat this command with \
+         --database-restored"
     )]
     DatabaseFirst,
     #[error(
-        "the store is in PostgreSQL. Repeat this command with --dump-to FILE to get the backup's dump of it, or with \
-         --database-restored if the database is in place"
+        "the database is in PostgreSQL. Repeat this command with --dump-to FILE to get the backup's dump of \
+         it, or with --database-restored if the database is in place"
     )]
     DumpFirst,
     #[error("backup {path} has no dump of PostgreSQL: take another one, or restore the database with its own tools")]
@@ -57,7 +58,7 @@ pub(crate) enum RestoreError {
     Incomplete { found: Contents },
     #[error("nothing was restored, because a node began this database anew after the backup: {found}. {LOAD_AGAIN}")]
     NewStore { found: Contents },
-    #[error("the erasures were not merged, because the store cannot be used: correct that, and repeat this command")]
+    #[error("the erasures were not merged, because the database cannot be used: correct that, and repeat this command")]
     NotMerged(#[source] Box<OpenError>),
     #[error(
         "nothing was changed, because the database of store.url cannot be reached. It may be sound, so keep it: start \
@@ -67,7 +68,8 @@ pub(crate) enum RestoreError {
     #[error("nothing was restored, because the database of store.url cannot be used")]
     Database(#[source] Box<StartError>),
     #[error(
-        "the backup is of a store in {backup}, and {config} has it in {node}: restore moves no store between them, so correct store.url"
+        "the backup is of a database in {backup}, and {config} has it in {node}: a restore cannot move it, \
+         so correct store.url"
     )]
     OtherDatabase { config: PathBuf, backup: &'static str, node: &'static str },
     #[error(
@@ -77,9 +79,9 @@ pub(crate) enum RestoreError {
     )]
     StoreExists { path: PathBuf },
     #[error(
-        "the store's key is missing or wrong, and this backup has another one, so nothing was changed. Keep the \
+        "the database key is missing or wrong, and this backup has another one, so nothing was changed. Keep the \
          database and any sealed keys. Take a backup from after the key was last replaced or, if it is sealed, make the \
-         TPM work again as docs/sealed-keys.md says. Only if neither is possible, the store is lost"
+         TPM work again as docs/how-to/seal-keys.md says. Only if neither is possible, the database is lost"
     )]
     OtherStoreKey,
     #[error(
@@ -87,8 +89,8 @@ pub(crate) enum RestoreError {
     )]
     KeyInTheWay(KeyFileError),
     #[error(
-        "{path}: another node is set up here, and nothing was changed. If its store is lost, stop it and use --store-only instead of \
-         --invitation"
+        "{path}: another node is set up here, and nothing was changed. If its database is lost, stop it and use \
+         --store-only instead of --invitation"
     )]
     Installed { path: PathBuf },
     #[error(

@@ -15,7 +15,7 @@ use crate::config::Config;
 pub(super) fn print_verified(manifest: &Manifest) {
     say(&format!("the backup of {} from {} is verified", manifest.member, manifest.created_at));
     if manifest.has_dump {
-        say("It has a dump of PostgreSQL. For the next ones, install the drop-in of docs/postgresql.md here, too");
+        say("It has a dump of PostgreSQL");
     } else if !manifest.has_database {
         say("It has no database: restore PostgreSQL with the server's own tools, and then add --database-restored");
     }
@@ -46,7 +46,7 @@ pub(super) fn print_restored(manifest: &Manifest, found: Option<&Contents>, kept
 }
 
 pub(super) fn key_put_back(config: &Config) {
-    say(&format!("put back {}, which opens the store", config.store.key_file.display()));
+    say(&format!("put back {}, which opens the database", config.store.key_file.display()));
     say("Nothing else was changed, and there is no loss to declare");
     if config.sealed.names().is_empty() {
         say("next:  systemctl start comity-node");
@@ -90,7 +90,7 @@ pub(super) fn restored_already(newer: &NewerFiles, merged: Option<LateErasures>)
             }
             if shares_to_decide > 0 {
                 let shares = counted(shares_to_decide, "new share");
-                say(&format!("The file had taken back the record of {shares}: the operators get a task to decide"));
+                say(&format!("The file had taken back the record of {shares}: the desk officers get a task to decide"));
             }
         }
     }

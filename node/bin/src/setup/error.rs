@@ -11,7 +11,7 @@ use crate::config::ConfigError;
 use crate::lifecycle::start_error::StartError;
 
 const BEGIN_AGAIN: &str =
-    "leave the option out. One who is no member yet can begin again, as \"Correct an option\" in docs/install.md says";
+    "leave the option out. If you are not yet a member, you can start again: see docs/how-to/correct-setup.md";
 
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum SetupError {

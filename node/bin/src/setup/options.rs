@@ -23,11 +23,11 @@ pub(crate) struct Options {
     /// Where the other members' nodes reach this one [default: as it was, if the member has keys already]
     #[arg(long, value_name = "HOST:PORT")]
     pub(crate) endpoint: Option<String>,
-    /// The first 32 digits of the federation's name, as you received it through a separate channel
+    /// The first 32 digits of the founding file's fingerprint, as you received it through a separate channel
     #[arg(long, value_name = "HEX")]
     pub(crate) federation: Option<String>,
     /// A digest of the invitation, SIZE:ROOT, that a second member gave you through a separate channel. It is needed if too few
-    /// founders have cosigned; may be repeated
+    /// founders have countersigned; may be repeated
     #[arg(long, value_name = "DIGEST")]
     pub(crate) compared: Vec<ListDigest>,
     /// Take the invitation although this machine has verified a newer list
@@ -59,8 +59,8 @@ pub(crate) struct Options {
     /// For a new member: the trust domain of its people and nodes [default: fr.comity.example for FR]
     #[arg(long, value_name = "DOMAIN")]
     pub(crate) trust_domain: Option<TrustDomain>,
-    /// For a new member: the highest tier that its node is accredited for. It cannot be changed later [default:
-    /// you are asked; without a terminal, restricted]
+    /// For a new member: the highest classification level that its node is accredited for. It cannot be changed later
+    /// [default: you are asked; without a terminal, restricted]
     #[arg(long, value_name = "TIER")]
     pub(crate) ceiling: Option<Tier>,
     /// For a new member: it is a recipient, which receives records and has no vote

@@ -19,9 +19,12 @@ pub(super) fn keys_made(layout: &Layout, row: &RosterMember, keys: &Path, member
     say(&format!("{member}: its keys are in {}", keys.display()));
     row_fields(row);
     next(&[
-        format!("send {}, which has nothing secret, to the founder who writes the genesis:", member_file.display()),
+        format!(
+            "send {}, which has nothing secret, to the founder who writes the founding file:",
+            member_file.display()
+        ),
         "  comity member genesis FILE... --name NAME -O genesis.json".to_owned(),
-        "when you have the genesis, and the federation's name through a separate channel:".to_owned(),
+        "when you have the founding file, and the founding file's fingerprint through a separate channel:".to_owned(),
         format!(
             "  comity-node setup --genesis genesis.json --member {member} --keys {}{} --federation HEX",
             quote(keys),
@@ -115,7 +118,7 @@ pub(super) fn first_steps(layout: &Layout, config: &Config, folder: &Path, needs
     }
     if needs_admission {
         steps.push(format!(
-            "send {} to the member that invited you, whose operator runs",
+            "send {} to the member that invited you, whose desk officer runs",
             folder.join("member.json").display()
         ));
         steps.push("  comity member admit member.json --statement TEXT".to_owned());
@@ -160,7 +163,8 @@ pub(super) fn first_steps(layout: &Layout, config: &Config, folder: &Path, needs
 
 fn browser_steps(config: &Config, folder: &Path) -> Vec<String> {
     let Some(console) = &config.console else {
-        let step = "to let them work in a browser with nothing to install, add [console]: see docs/console-server.md";
+        let step =
+            "to let them work in a browser with nothing to install, add [console]: see docs/how-to/serve-console.md";
         return vec![step.to_owned()];
     };
     let mut steps = Vec::new();

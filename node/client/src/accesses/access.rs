@@ -24,9 +24,9 @@ pub struct Access {
 /// The node sent access records that cannot be used.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum InvalidAccess {
-    #[error("what the node sent as leaf {leaf} is not a valid access record: {field}")]
+    #[error("what the node sent as log entry {leaf} is not a valid access record: {field}")]
     Record { leaf: u64, field: &'static str },
-    #[error("the node sent leaf {leaf} after leaf {} and all before it", next.saturating_sub(1))]
+    #[error("the node sent log entry {leaf} after log entry {} and all before it", next.saturating_sub(1))]
     Order { leaf: u64, next: u64 },
 }
 

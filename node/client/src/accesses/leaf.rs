@@ -13,9 +13,9 @@ pub(crate) enum SentLeaf {
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum InvalidLeaf {
-    #[error("the hash of archived leaf {leaf} is invalid")]
+    #[error("the hash of archived log entry {leaf} is invalid")]
     Hash { leaf: u64 },
-    #[error("leaf {leaf} has a salt of {bytes} bytes, expected 32")]
+    #[error("log entry {leaf} has a salt of {bytes} bytes, expected 32")]
     Salt { leaf: u64, bytes: usize },
 }
 

@@ -30,7 +30,8 @@ pub struct LogState {
 impl LogState {
     pub(super) fn of(check: &LogCheck) -> Self {
         let (checkpoint, attested) = (&check.head.checkpoint, &check.cosigned.attested);
-        let too_few = || (!attested.is_witnessed()).then(|| "too few other members have cosigned the log".to_owned());
+        let too_few =
+            || (!attested.is_witnessed()).then(|| "too few other members have countersigned the log".to_owned());
         let (problem, missing_archives) = match &check.fault {
             None => (too_few(), Vec::new()),
             Some(LogFault::Archives(files)) => (too_few(), files.clone()),

@@ -21,7 +21,7 @@ pub(super) const FORMAT: &str = "comity-audit-report/1";
 pub enum NotSignable {
     #[error("it is not the JSON of a report ({0})")]
     NotAReport(String),
-    #[error("its log is not proven: {0}")]
+    #[error("its log is not verified: {0}")]
     NotProven(String),
     #[error("the last review ends at {0}, and the time from then to its period would stay unreviewed")]
     Gap(Timestamp),

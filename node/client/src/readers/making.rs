@@ -47,7 +47,7 @@ pub enum NoReport {
     OwnRecord,
     #[error("the log does not know this record: it never reached this node")]
     NeverReceived,
-    #[error("too few other members have cosigned the access log, so the report would prove nothing")]
+    #[error("too few other members have countersigned the access log, so the report would prove nothing")]
     TooFewCosigners,
     #[error("{0} is not among its readers")]
     NoReader(String),

@@ -34,7 +34,7 @@ pub enum UnprovenReport {
     OtherParty { claimed: MemberId, proven: MemberId },
     #[error("it is from {0}, to which this record was never sent")]
     NoReceiver(MemberId),
-    #[error("too few other members have cosigned its proof")]
+    #[error("too few other members have countersigned its proof")]
     TooFewCosigners,
     #[error("it is not the report that its proof is for: it was changed")]
     Changed,

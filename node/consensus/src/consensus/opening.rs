@@ -48,7 +48,8 @@ const QUIET_ELECTIONS: u32 = 2;
 pub enum OpenError {
     /// Only voting members take part in consensus.
     #[error(
-        "{0} is not a voting member of this genesis: only voting members take part in consensus; a new member joins with its invitation"
+        "{0} is not a voting member of this founding file: only voting members take part in consensus; a new member \
+         joins with its invitation"
     )]
     NotAVoter(MemberId),
     /// The roster names a newer node of this member.

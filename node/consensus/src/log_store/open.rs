@@ -116,7 +116,8 @@ pub enum OpenLogError {
     },
     /// It belongs to another federation.
     #[error(
-        "{}: belongs to federation {found}, the configured genesis is {configured}: name the right genesis, or another folder",
+        "{}: belongs to coalition {found}, the configured founding file is {configured}: name the right founding \
+         file, or another folder",
         path.display()
     )]
     OtherFederation {

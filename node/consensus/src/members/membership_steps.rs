@@ -93,7 +93,7 @@ impl Inner {
             return;
         }
         let Some(step) = next_step(&voters, &current, behind) else { return };
-        tracing::info!(?step, "the membership follows the roster");
+        tracing::info!(?step, "the membership follows the member list");
         let done = match step {
             Step::Learn(node, named) => self.raft.add_learner(node, named, false).await.map(drop),
             Step::Voters(nodes) => {

@@ -49,7 +49,7 @@ pub(crate) enum PullError {
     #[error(transparent)]
     Invalid(#[from] InvalidMessage),
     /// The pages are not in order.
-    #[error("leaf {expected} was asked for, {found} came")]
+    #[error("log entry {expected} was asked for, {found} came")]
     OtherLeaf { expected: u64, found: u64 },
     /// The snapshot does not begin with the commands that are applied here.
     #[error(
@@ -60,13 +60,13 @@ pub(crate) enum PullError {
     #[error("its command {leaf} cannot have been accepted: {}", refusal.reason())]
     NotAccepted { leaf: u64, refusal: Refusal },
     /// The snapshot contains a command twice.
-    #[error("its command {leaf} stands at leaf {earlier} already")]
+    #[error("its command {leaf} stands at log entry {earlier} already")]
     Repeated { leaf: u64, earlier: u64 },
     /// Replaying the commands gives another root than the sender named.
     #[error("its {commands} commands replay to root {computed}, it says {claimed}")]
     OtherRoot { commands: u64, claimed: Hex32, computed: Hex32 },
     /// The sender has not applied as much as the members had cosigned when this node was invited.
-    #[error("it has {commands} commands, and the cosigned state of this node's invitation has {state}")]
+    #[error("it has {commands} commands, and the countersigned state of this node's invitation has {state}")]
     BeforeStart { commands: u64, state: u64 },
     /// The commands cannot be written to the disk.
     #[error("what is pulled cannot be kept: {0}")]

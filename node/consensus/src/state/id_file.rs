@@ -60,7 +60,7 @@ impl IdFile {
         let row = query.fetch_optional(self.db().await.map_err(io_error)?).await.map_err(io_error)?;
         match row {
             Some((federation, _)) if federation != self.federation.0 => {
-                return Err(corruption_error("it belongs to another federation"));
+                return Err(corruption_error("it belongs to another coalition"));
             }
             Some((_, commands)) => self.covered = u64::try_from(commands).map_err(corruption_error)?,
             None => {}

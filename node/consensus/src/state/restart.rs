@@ -64,7 +64,7 @@ pub(crate) async fn newest_state(
             // The state has the digest that this node computed, so the log has changed. Replaying it would hide that.
             Ok(_) => return Err(ReplayError::OtherLog { commands: state.commands }),
             // The error may quote the state.
-            Err(_) => states.reject(state.commands, &"it is no state of this federation that this software reads"),
+            Err(_) => states.reject(state.commands, &"it is no state of this coalition that this software reads"),
         }
     }
     Ok(None)

@@ -83,7 +83,7 @@ impl StateFolder {
             read => read?,
         };
         let text = String::from_utf8_lossy(&bytes);
-        let rest = text.strip_prefix(&self.header()).ok_or_else(|| invalid("another format or another federation"))?;
+        let rest = text.strip_prefix(&self.header()).ok_or_else(|| invalid("another format or another coalition"))?;
         parse_digests(rest).ok_or_else(|| invalid("it was edited"))
     }
 

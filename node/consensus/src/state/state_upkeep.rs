@@ -65,7 +65,7 @@ pub(crate) async fn run(inner: WeakKnownSync<Inner>) {
         let lacks_kept = (1..=applied).contains(&kept) && now.states.at(kept).is_none();
         if written.is_ok() && lacks_kept && rebuild_at <= Instant::now() {
             if let Err(error) = now.rebuild_state(kept).await {
-                tracing::warn!(commands = kept, %error, "the cosigned state could not be rebuilt");
+                tracing::warn!(commands = kept, %error, "the countersigned state could not be rebuilt");
             }
             if now.states.at(kept).is_none() {
                 rebuild_at = Instant::now() + REBUILD_AGAIN_AFTER;
@@ -102,7 +102,7 @@ impl Inner {
     }
 
     async fn rebuild_state(&self, commands: u64) -> Result<(), ReplayError> {
-        tracing::info!(commands, "the cosigned state is not stored here: it is rebuilt from the log");
+        tracing::info!(commands, "the countersigned state is not stored here: it is rebuilt from the log");
         let genesis = self.applied.genesis();
         let older = restart::newest_state(genesis, &self.log, &self.states, commands).await?;
         let older = older.unwrap_or_else(|| ListState::new(Arc::clone(genesis)));

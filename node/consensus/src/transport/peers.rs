@@ -140,7 +140,7 @@ pub(crate) enum CallError {
     #[error("node {node} answered nonsense: {problem}")]
     Nonsense { node: NodeId, problem: InvalidMessage },
     /// The node does not belong to another voting member.
-    #[error("node {0} is not another node of this federation")]
+    #[error("node {0} is not another node of this coalition")]
     NoSuchNode(NodeId),
 }
 
@@ -248,7 +248,7 @@ impl Peers {
         let (member, address) = (row.member, row.endpoint.clone());
         // The connector makes the TLS connection. The scheme `http` prevents tonic from adding its own.
         let endpoint = Endpoint::from_shared(format!("http://{address}"))
-            .map_err(|_| format!("`{address}` in the roster is no address"))?
+            .map_err(|_| format!("`{address}` in the member list is no address"))?
             .http2_keep_alive_interval(PING_INTERVAL)
             .keep_alive_timeout(PING_TIMEOUT)
             .keep_alive_while_idle(true)

@@ -29,11 +29,12 @@ pub(crate) enum PeerRejection {
     #[error("{0} is not a node: only nodes take part in consensus")]
     NotANode(Role),
     /// The peer belongs to no voting member.
-    #[error("{0} is not a voting member of this federation")]
+    #[error("{0} is not a voting member of this coalition")]
     NotAVoter(MemberId),
     /// The peer belongs to another federation.
     #[error(
-        "{peer} runs genesis {theirs}, {own} runs genesis {ours}: compare the genesis files, one of the two is wrong"
+        "{peer} has the founding file {theirs}, {own} has the founding file {ours}: compare the founding files, one \
+         of the two is wrong"
     )]
     OtherFederation { peer: MemberId, theirs: Hex32, own: MemberId, ours: Hex32 },
     /// The message names another node than the certificate.
@@ -53,11 +54,12 @@ pub(crate) enum PeerRejection {
     TermTooFar { peer: MemberId, term: u64, known: u64 },
     /// The message would change committed entries.
     #[error(
-        "{peer} would rewrite entry {index}, which is committed: it holds another log. Keep both nodes' files and call its operators"
+        "{peer} would rewrite entry {index}, which is committed: it holds another log. Keep both nodes' files and \
+         call its administrator"
     )]
     Rewrite { peer: MemberId, index: u64 },
     /// The roster does not ask for this membership.
-    #[error("{0} sent a membership that the roster does not ask for")]
+    #[error("{0} sent a membership that the member list does not ask for")]
     OtherMembership(MemberId),
     /// A command is not valid. Both nodes log this error, so it does not quote the command.
     #[error("{peer} sent a command that does not hold, at entry {index}: {}", refusal.reason())]
@@ -66,7 +68,7 @@ pub(crate) enum PeerRejection {
     #[error("{peer} offered a snapshot that is not used: {problem}")]
     Snapshot { peer: MemberId, problem: Arc<PullError> },
     /// The requested leaves do not exist.
-    #[error("leaf {first} was asked for, there are {commands}")]
+    #[error("log entry {first} was asked for, there are {commands}")]
     NoSuchLeaf { first: u64, commands: u64 },
     /// This node lacks the requested leaves. Another node may have them.
     #[error(transparent)]

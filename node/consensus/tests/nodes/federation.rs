@@ -220,7 +220,7 @@ async fn a_node_with_another_genesis_is_refused_with_the_reason() {
     wait_until("both sides say so", async || {
         let told = |node: &Node, by: &str| {
             let problem = node.consensus.status().unreachable.remove(&member(by));
-            problem.is_some_and(|problem| problem.contains("runs genesis"))
+            problem.is_some_and(|problem| problem.contains("has the founding file"))
         };
         told(&stranger, "FR") && told(&stranger, "DE")
     })

@@ -40,7 +40,8 @@ texts! { struct Words {
     no_case: "State the subject’s involvement with chemical weapons, or cite an incident.", "Indiquez l’implication de la personne ou de l’entité en matière d’armes chimiques, ou citez un incident.";
     unfinished: "The statement of case is not finished. Edit the draft to complete it.", "L’exposé des motifs n’est pas terminé. Modifiez le projet pour le compléter.";
     clearance: "This marking is above your clearance.", "Ce marquage dépasse votre niveau d’habilitation.";
-    accreditation: "Your ministry’s node is not accredited above this tier: {}.", "Le nœud de votre ministère n’est pas homologué au-delà de ce niveau : {}.";
+    accreditation: "Your ministry’s node is not accredited above this classification level: {}.", "Le nœud de votre \
+        ministère n’est pas homologué au-delà de ce niveau : {}.";
     tier: "A higher classification is required: at least {}.", "Un niveau de classification supérieur est requis : au moins {}.";
     weak_marking: "The marking must be at least as restrictive as that of the record to which you are replying.", "Le marquage doit être au moins aussi restrictif que celui du document auquel vous répondez.";
     no_partner: "This is not a partner in the coalition: {}.", "Ce n’est pas un partenaire de la coalition : {}.";

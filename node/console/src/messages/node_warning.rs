@@ -67,7 +67,9 @@ texts! { struct Words {
     records_lost: "{}: it holds records that your ministry’s node has lost ({}).", "{} : ce partenaire détient des documents que le nœud de votre ministère a perdus ({}).";
     shares_withheld: "{}: since the node was restored, some shares are paused ({}).",
         "{} : depuis la restauration du nœud, certains partages sont en pause ({}).";
-    store_restored: "The store of your ministry’s node was restored from a backup on {}. What was withdrawn after the backup must be withdrawn again.", "Le stockage du nœud de votre ministère a été restauré à partir d’une sauvegarde le {}. Ce qui a été retiré après la sauvegarde doit l’être de nouveau.";
+    store_restored: "The database of your ministry’s node was restored from a backup on {}. What was withdrawn after \
+        the backup must be withdrawn again.", "Le stockage du nœud de votre ministère a été restauré à partir d’une \
+        sauvegarde le {}. Ce qui a été retiré après la sauvegarde doit l’être de nouveau.";
     holdings_unknown: "{}: it has not yet reported which of your ministry’s lost records it holds.", "{} : ce partenaire n’a pas encore indiqué quels documents perdus par votre ministère il détient.";
     position_unknown: "{}: its node does not report what it has received.", "{} : son nœud n’indique pas ce qu’il a reçu.";
     partner_restored: "{}: its node was restored from a backup, or started empty, on {}.", "{} : son nœud a été restauré à partir d’une sauvegarde, ou a redémarré à vide, le {}.";

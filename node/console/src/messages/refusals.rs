@@ -103,7 +103,7 @@ const fn sentences(reason: Reason) -> [&'static str; 2] {
         Reason::ApprovalExpired => ["This request for approval has expired. It must be submitted again.", "Cette demande d’approbation a expiré. Elle doit être présentée de nouveau."],
         Reason::ApprovalIsASet => ["This request has several parts, which this console cannot show. Ask your administrator to upgrade the console.", "Cette demande comporte plusieurs parties, que cette console ne peut pas afficher. Demandez à votre administrateur de mettre la console à jour."],
         Reason::NotAListing => [
-            "This ballot cannot be in this set. Answer it on its own page.",
+            "This ballot cannot be in this batch. Answer it on its own page.",
             "Ce scrutin ne peut pas faire partie de ce lot. Répondez-y sur sa propre page.",
         ],
         Reason::ApprovalUnderway => ["This request was begun, and may have taken effect.", "L’exécution de cette demande a commencé, et elle a pu prendre effet."],
@@ -149,7 +149,9 @@ const fn sentences(reason: Reason) -> [&'static str; 2] {
         Reason::TooManyWaiting => ["Too many of your requests are awaiting approval. Ask an approver to deal with some of them first.", "Trop de vos demandes sont en attente d’approbation. Demandez d’abord à un approbateur d’en traiter quelques-unes."],
         Reason::TooMany => ["The maximum number has been reached. Tell your administrator.", "Le nombre maximal est atteint. Prévenez votre administrateur."],
         Reason::TooManyRequests => ["The maximum number of requests is open. Answer some first.", "Le nombre maximal de demandes ouvertes est atteint. Répondez d’abord à quelques-unes."],
-        Reason::NotReplaced => ["The measure that replaces it is not attached. Approve the set with the new measures first.", "La mesure qui la remplace n’est pas publiée. Approuvez d’abord le lot des nouvelles mesures."],
+        Reason::NotReplaced => ["The measure that replaces it is not attached. Approve the batch with the new \
+            measures first.", "La mesure qui la remplace n’est pas publiée. Approuvez d’abord le lot des \
+            nouvelles mesures."],
         Reason::BeingTabled => ["This proposal is being tabled, so it cannot be changed now.", "Cette proposition est en cours de dépôt : elle ne peut pas être modifiée pour le moment."],
         Reason::SharesWouldEnd => ["Partners have this record, and this change would end their access. Request a correction, or choose to end the sharing.", "Des partenaires détiennent ce document, et cette modification mettrait fin à leur accès. Demandez une correction, ou choisissez de mettre fin au partage."],
         Reason::AnnulledBefore => ["The states seem to have annulled an entry on this subject, so no filter takes it. Check it on its own page.", "Les États semblent avoir annulé une inscription de cette personne ou entité : aucun filtre ne la retient. Vérifiez-la sur sa propre page."],

@@ -1,4 +1,4 @@
-//! `docs/troubleshooting.md` is made of what the console and the commands say of each refusal and warning.
+//! `docs/reference/troubleshooting.md` is made of what the console and the commands say of each refusal and warning.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -41,5 +41,5 @@ fn the_page_of_troubles_has_every_refusal_and_warning() {
     let tables = [("Refusals", refusals()), ("Warnings", warnings)].map(|(title, rows)| {
         format!("\n## {title}\n\n| code | what it means, and what to do |\n|---|---|\n{}", String::from_iter(rows))
     });
-    comity_testkit::assert_generated("troubleshooting.md", &tables.concat());
+    comity_testkit::assert_generated("reference/troubleshooting.md", &tables.concat());
 }

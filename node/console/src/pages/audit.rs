@@ -125,7 +125,10 @@ texts! { struct Words {
     other_period: "Choose another period", "Choisir une autre période";
     questions: "Search the log", "Rechercher dans le journal";
     proof: "Integrity of the log", "Intégrité du journal";
-    whole: "If an entry is changed or removed, the log no longer matches the checkpoint that other states have cosigned. Checking every entry can take up to two minutes.", "Si une entrée est modifiée ou supprimée, le journal ne correspond plus au point de contrôle cosigné par les autres États. Le contrôle de toutes les entrées peut prendre jusqu’à deux minutes.";
+    whole: "If an entry is changed or removed, the log no longer matches the checkpoint that other states have \
+        countersigned. Checking every entry can take up to two minutes.", "Si une entrée est modifiée ou supprimée, \
+        le journal ne correspond plus au point de contrôle contresigné par les autres États. Le contrôle de toutes \
+        les entrées peut prendre jusqu’à deux minutes.";
     check: "Check the whole log", "Contrôler l’ensemble du journal";
 } }
 

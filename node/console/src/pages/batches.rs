@@ -26,7 +26,9 @@ use crate::server::request_context::RequestContext;
 
 texts! { struct Words {
     title: "Batches", "Lots";
-    intro: "Put up to 1,000 items to a colleague in a single request. Your colleague can strike out any of them before approving the rest.", "Soumettez jusqu’à 1 000 éléments à un collègue en une seule demande. Il pourra en écarter certains avant d’approuver les autres.";
+    intro: "Put up to 1,000 items to a colleague in a single request. Your colleague can exclude any of them before \
+        approving the rest.", "Soumettez jusqu’à 1 000 éléments à un collègue en une seule demande. Il pourra en \
+        écarter certains avant d’approuver les autres.";
     recipient: "Your organisation receives records but has no part in the agreed list, so it cannot table proposals, vote or add measures.", "Votre organisation reçoit des documents mais ne participe pas à la liste commune : elle ne peut ni déposer de propositions, ni voter, ni ajouter de mesures.";
     table: "Submit your ministry’s drafts to all states for decision.", "Soumettez les projets de votre ministère à la décision de tous les États.";
     opinions: "Give the same opinion on several proposals of one partner.",

@@ -22,8 +22,8 @@ pub(super) const PAGES: &[Page] = &[Page {
 texts! { struct Words {
     title: "How it works", "Mode d’emploi";
     procedure: "From a draft to the list", "Du projet à la liste";
-    draft: "An operator drafts a proposal. It stays on your ministry’s own server, its node.",
-        "Un opérateur rédige une proposition. Elle reste sur le serveur de votre ministère, son nœud.";
+    draft: "A desk officer drafts a proposal. It stays on your ministry’s own server, its node.",
+        "Un rédacteur rédige une proposition. Elle reste sur le serveur de votre ministère, son nœud.";
     share: "Your ministry may share it with partners of its choice, who can ask questions and give opinions.",
         "Votre ministère peut la partager avec les partenaires de son choix, qui peuvent poser des questions et \
         donner leur avis.";

@@ -134,7 +134,7 @@ fn facts_of(words: &Words, examined: &ExaminedEntry) -> Vec<Fact> {
     let text = fill(if examined.is_text_replaced { words.replaced } else { words.present }, &[&entry]);
     let evidence = examined.evidence.iter().map(|id| Cell::link(id.to_string(), address_of(*id).unwrap_or_default()));
     vec![
-        Fact::new(words.text, Cell::link(text, format!("/list/{entry}")).note(&examined.text_digest)),
+        Fact::new(words.text, Cell::link(text, format!("/list/{entry}"))),
         Fact::several(words.evidence, evidence).unwrap_or_else(|| Fact::new(words.evidence, words.no_evidence)),
     ]
 }

@@ -50,7 +50,7 @@ texts! { pub(crate) struct Words {
         see “Personal data” in the manual.",
         "Comme toujours, les sauvegardes, les exports, les autres documents portant ce nom et des traces telles que \
         son numéro subsistent : voir « Personal data » dans le manuel.";
-    server: "The database server keeps it in encrypted form. Ask your administrator to rotate the store’s key.",
+    server: "The database server keeps it in encrypted form. Ask your administrator to rotate the database’s key.",
         "Le serveur de base de données le conserve sous forme chiffrée. Demandez à votre administrateur de remplacer \
         la clé du stockage.";
     log: "It stays on the node’s disk while another program reads the database. Tell your administrator.",

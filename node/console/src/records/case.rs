@@ -280,7 +280,7 @@ pub(crate) fn source_record(language: Language, record: &SourceRecord) -> String
     match (record.entry(), language.known_term("official_list", record.list.as_str())) {
         (Some(entry), _) => entry.to_string(),
         (None, Some(list)) => fill(Words::of(language).record, &[list, &record.id]),
-        (None, None) => record.to_string(),
+        (None, None) => fill(Words::of(language).record, &[record.list.as_str(), &record.id]),
     }
 }
 

@@ -11,7 +11,8 @@ texts! { struct Words {
     not_originator: "Only its originator, {}, may share it.", "Le partage est réservé à son auteur, {}.";
     suspended: "This partner is suspended.", "Ce partenaire est suspendu.";
     expelled: "This partner was expelled.", "Ce partenaire a été exclu.";
-    above_ceiling: "Its tier ({}) is above this partner’s ceiling ({}).", "Son niveau ({}) dépasse le plafond de ce partenaire ({}).";
+    above_ceiling: "Its classification level ({}) is above the highest that this partner’s node may hold ({}).", "Son \
+        niveau ({}) dépasse le plafond de ce partenaire ({}).";
     addressed: "It may be sent only {}.", "Il ne peut être adressé qu’{}.";
     not_releasable: "Its marking does not name this partner.", "Son marquage ne nomme pas ce partenaire.";
     not_shared: "It is not shared with this partner.", "Il n’est pas partagé avec ce partenaire.";

@@ -65,11 +65,11 @@ texts! { struct Words {
     auditor: "An auditor sees who saw it", "Une auditrice voit qui l’a vu";
     auditor_text: "You are France’s auditor. Each look at the case in France was logged before it was answered, and \
         so was its release. The count also has each command that the tour ran for its people. The other states \
-        cosign this log, so that nobody can rewrite it unnoticed. The \
+        countersign this log, so that nobody can rewrite it unnoticed. The \
         answer is below the form.",
         "Vous êtes l’auditrice française. Chaque consultation du dossier en France a été journalisée avant la réponse, \
         tout comme sa transmission. Le total compte aussi chaque commande lancée par la visite pour ses personnages. \
-        Les autres États cosignent ce journal : nul ne peut le réécrire sans être vu. La \
+        Les autres États contresignent ce journal : nul ne peut le réécrire sans être vu. La \
         réponse figure sous le formulaire.";
     auditor_next: "Finish the tour", "Terminer la visite";
 } }

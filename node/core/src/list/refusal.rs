@@ -23,7 +23,9 @@ pub enum Refusal {
     #[error("payload: {0}")]
     Payload(String),
     /// The command was signed for another federation.
-    #[error("the command is for federation {found}; this is {expected}: check that both nodes have the same genesis")]
+    #[error(
+        "the command is for coalition {found}; this is {expected}: check that both nodes have the same founding file"
+    )]
     OtherFederation { found: Hex32, expected: Hex32 },
     /// The members use newer rules than this software supports.
     #[error("the members raised the rules version to {found}, and this software follows {known}: install a newer one")]
@@ -35,7 +37,7 @@ pub enum Refusal {
     )]
     RulesTooOld { what: &'static str, needed: u32, in_force: u32 },
     /// The party is not in the roster, or has no vote.
-    #[error("{0} is not a voting member of this federation")]
+    #[error("{0} is not a voting member of this coalition")]
     NotAMember(MemberId),
     #[error("{0} is suspended: it cannot take decisions until it is readmitted")]
     Suspended(MemberId),
@@ -65,7 +67,7 @@ pub enum Refusal {
     #[error("command id {0} was used by another command: generate a new one")]
     CommandIdSpent(CommandId),
     /// From version 3 on, an attestation expires a day after the time in it.
-    #[error("the attested time {time} is more than a day before list time, {list_time}: check the clock")]
+    #[error("the attested time {time} is more than a day before confirmed time, {list_time}: check the clock")]
     AttestationExpired { time: Timestamp, list_time: Timestamp },
     /// Only the proposal's originator can table it.
     #[error("the proposal belongs to {0}: only that member can table it")]
@@ -113,17 +115,18 @@ pub enum Refusal {
     #[error("{member} is {found}; expected {expected}")]
     Standing { member: MemberId, found: String, expected: &'static str },
     /// The key belongs to somebody already, or did.
-    #[error("{field}: key {key} is or was in the roster: a key is never reused for another purpose or owner")]
+    #[error("{field}: key {key} is or was in the member list: a key is never reused for another purpose or owner")]
     KeyInUse { field: &'static str, key: KeyId },
     /// The trust domain belongs to another member.
     #[error("the trust domain {0} is another member's")]
     TrustDomainTaken(TrustDomain),
     /// The number of the node is neither the present one nor the next.
-    #[error("incarnation {found}: expected {now}, or {next} where the machine was lost")]
+    #[error("node number {found}: expected {now}, or {next} where the machine was lost")]
     Incarnation { found: u32, now: u32, next: u32 },
     /// The lost node was replaced before, or the command was signed for another loss.
     #[error(
-        "the next node of {member} is incarnation {next}, not {found}: sign the command again, with a current invitation"
+        "the next node of {member} is node number {next}, not {found}: sign the command again, with a \
+         current invitation"
     )]
     NotTheNextNode { member: MemberId, found: u32, next: u32 },
     /// No voting member would be left to decide it.

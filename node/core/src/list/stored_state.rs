@@ -34,7 +34,7 @@ pub enum InvalidState {
     Json(#[from] InvalidJson),
     #[error("format `{0}`: this software reads {FORMAT}")]
     Format(String),
-    #[error("the state is of federation {found}, and the genesis is that of {expected}")]
+    #[error("the state is of coalition {found}, and the founding file is that of {expected}")]
     OtherFederation { found: Hex32, expected: Hex32 },
 }
 

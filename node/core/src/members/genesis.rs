@@ -48,8 +48,8 @@ impl RosterMember {
     /// The ceiling of a new member that names none. A node is accredited for more only if somebody says so.
     pub const DEFAULT_CEILING: Tier = Tier::Restricted;
     /// What a person who sets up a new member is asked, in English.
-    pub const CEILING_QUESTION: &str = "The highest tier that this node is accredited for, such as restricted, \
-        confidential or secret. It cannot be changed later";
+    pub const CEILING_QUESTION: &str = "The highest classification level that this node is accredited for, such as \
+        restricted, confidential or secret. It cannot be changed later";
 
     /// There are two while one replaces the other.
     pub const MAX_ROOTS: usize = 8;
@@ -184,7 +184,8 @@ impl Genesis {
             return None;
         }
         Some(
-            "with fewer than three voting members, one lost machine ends the federation: a replacement needs more than half of the nodes",
+            "with fewer than three voting members, one lost machine ends the coalition: a replacement needs more than \
+             half of the nodes",
         )
     }
 

@@ -82,7 +82,7 @@ pub struct Expansion {
 pub enum UnusableGroup {
     #[error("{0} is not a group of this member")]
     Unknown(GroupName),
-    #[error("{0} has no active partner: its members are suspended, not in the federation, or this member itself")]
+    #[error("{0} has no active partner: its members are suspended, not in the coalition, or this member itself")]
     Empty(GroupName),
 }
 

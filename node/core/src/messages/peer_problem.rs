@@ -4,7 +4,7 @@ crate::values::code::codes! {
     /// Why the exchange with a partner was interrupted. Each `cause` is in English.
     #[derive(thiserror::Error)]
     pub enum ExchangeProblem {
-        #[error("not in the roster")]
+        #[error("not in the member list")]
         NotInRoster = "NOT_IN_ROSTER",
         #[error("no answer in time")]
         NoAnswer = "NO_ANSWER",
@@ -40,11 +40,11 @@ crate::values::code::codes! {
         Refused = "REFUSED" { reason: String },
         #[error("it was shown another history of this log: is a copy of this node running? Its auditor can list the conflicts")]
         OtherHistory = "OTHER_HISTORY",
-        #[error("it saw leaves of this log that are not here")]
+        #[error("it saw log entries of this log that are not here")]
         SawMissingLeaves = "SAW_MISSING_LEAVES",
-        #[error("it does not cosign a checkpoint that is consistent with the one that it names")]
+        #[error("it does not countersign a checkpoint that is consistent with the one that it names")]
         NotCosigned = "NOT_COSIGNED",
-        #[error("its cosignature does not count: {cause}")]
+        #[error("its countersignature does not count: {cause}")]
         InvalidCosignature = "INVALID_COSIGNATURE" { cause: String },
         /// This node could not prepare the call or process the answer.
         #[error("{cause}")]

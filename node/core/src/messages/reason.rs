@@ -12,15 +12,15 @@ pub const APPROVAL_KEY: &str = "approval";
 crate::words! {
     /// A released reason never changes. The commands choose the next step by it, and the console its sentence.
     ///
-    /// A comment here says what to do, if that sentence does not. `docs/troubleshooting.md` is made of both.
+    /// A comment here says what to do, if that sentence does not. `docs/reference/troubleshooting.md` is made of both.
     #[derive(Deserialize)]
     pub enum Reason {
-        /// It has lost leaves that partners have seen: [declare the loss](recovery/declare-loss.md).
+        /// It has lost log entries that partners have seen: [declare the loss](../how-to/recovery/declare-loss.md).
         AccessLogBehind = "ACCESS_LOG_BEHIND",
         AccessLogTampered = "ACCESS_LOG_TAMPERED",
         /// Look at the disk or the database, and run `comity-node status` on the node's machine.
         AccessLogUnavailable = "ACCESS_LOG_UNAVAILABLE",
-        /// The node waits for its witnesses after a start. `comity node status` shows for which.
+        /// The node waits for its countersigning members after a start. `comity node status` shows for which.
         AccessLogUnconfirmed = "ACCESS_LOG_UNCONFIRMED",
         AccessRecordTooLarge = "ACCESS_RECORD_TOO_LARGE",
         /// Nothing is left to do.
@@ -72,15 +72,15 @@ crate::words! {
         ImportsOnly = "IMPORTS_ONLY",
         /// Wait until the other import has ended.
         ImportUnderWay = "IMPORT_UNDER_WAY",
-        /// The node's number is wrong: see [recovery](recovery/README.md).
+        /// The node's number is wrong: see [recovery](../how-to/recovery/README.md).
         Incarnation = "INCARNATION",
         Internal = "INTERNAL",
         /// A key is never used twice: make a new one.
         KeyInUse = "KEY_IN_USE",
-        /// See [sealed keys](sealed-keys.md).
+        /// See [sealed keys](../how-to/seal-keys.md).
         KeyIsSealed = "KEY_IS_SEALED",
         KeyNotHere = "KEY_NOT_HERE",
-        /// Give its fingerprint to your policy officer: see [pinned keys](pinned-keys.md).
+        /// Give its fingerprint to your policy officer: see [pinned keys](../how-to/pin-keys.md).
         KeyNotPinned = "KEY_NOT_PINNED",
         KeyRevoked = "KEY_REVOKED",
         /// An auditor whose key was pinned can confirm it now.
@@ -88,11 +88,11 @@ crate::words! {
         LeafArchived = "LEAF_ARCHIVED",
         LeavesArchived = "LEAVES_ARCHIVED",
         MeasureIdUsed = "MEASURE_ID_USED",
-        /// `comity member list` shows each status, which only a [ballot](membership.md) changes.
+        /// `comity member list` shows each status, which only a [ballot](../how-to/suspend-member.md) changes.
         MemberExpelled = "MEMBER_EXPELLED",
-        /// `comity member list` shows each status, which only a [ballot](membership.md) changes.
+        /// `comity member list` shows each status, which only a [ballot](../how-to/suspend-member.md) changes.
         MemberStanding = "MEMBER_STANDING",
-        /// `comity member list` shows each status, which only a [ballot](membership.md) changes.
+        /// `comity member list` shows each status, which only a [ballot](../how-to/suspend-member.md) changes.
         MemberSuspended = "MEMBER_SUSPENDED",
         MethodUnknown = "METHOD_UNKNOWN",
         NeverInProceedings = "NEVER_IN_PROCEEDINGS",
@@ -113,11 +113,11 @@ crate::words! {
         /// Add a new entry that corrects the earlier one.
         NotAppended = "NOT_APPENDED",
         NotAListing = "NOT_A_LISTING",
-        /// `comity member list` shows each status, which only a [ballot](membership.md) changes.
+        /// `comity member list` shows each status, which only a [ballot](../how-to/suspend-member.md) changes.
         NotAMember = "NOT_A_MEMBER",
-        /// `comity member list` shows each status, which only a [ballot](membership.md) changes.
+        /// `comity member list` shows each status, which only a [ballot](../how-to/suspend-member.md) changes.
         NotAVoter = "NOT_A_VOTER",
-        /// Ask a colleague who has it, or your [policy officer](people.md).
+        /// Ask a colleague who has it, or your [policy officer](../guides/policy-officer.md).
         NotCleared = "NOT_CLEARED",
         /// `comity approve show` shows them, if you are cleared for them.
         ConditionsUnseen = "CONDITIONS_UNSEEN",
@@ -144,7 +144,7 @@ crate::words! {
         PeopleUnconfirmed = "PEOPLE_UNCONFIRMED",
         /// Nothing is left to do.
         NoChange = "NO_CHANGE",
-        /// `comity member list` shows each status, which only a [ballot](membership.md) changes.
+        /// `comity member list` shows each status, which only a [ballot](../how-to/suspend-member.md) changes.
         NoElectorate = "NO_ELECTORATE",
         /// `comity ballot show` says how it stands.
         NoHold = "NO_HOLD",
@@ -154,7 +154,7 @@ crate::words! {
         ReadOnly = "READ_ONLY",
         StartAgain = "START_AGAIN",
         TextInUse = "TEXT_IN_USE",
-        /// Repeat it later: nothing is done twice. See [when many nodes are down](nodes-down.md).
+        /// Repeat it later: nothing is done twice. See [when many nodes are down](../explanation/nodes-down.md).
         NoQuorum = "NO_QUORUM",
         NoSilence = "NO_SILENCE",
         /// Check the id. What is new may not have reached your node yet.
@@ -166,11 +166,11 @@ crate::words! {
         OldKeysRemain = "OLD_KEYS_REMAIN",
         OtherFederation = "OTHER_FEDERATION",
         PayloadInvalid = "PAYLOAD_INVALID",
-        /// Use the commands, with a key that is [enrolled](membership.md).
+        /// Use the commands, with a key that is [enrolled](../how-to/require-signatures.md).
         PersonalSignatures = "PERSONAL_SIGNATURES",
         ProposerLeft = "PROPOSER_LEFT",
         PublicPartInvalid = "PUBLIC_PART_INVALID",
-        /// Use a member's [published list](publication.md).
+        /// Use a member's [published list](published-list.md).
         RecipientHoldsNoList = "RECIPIENT_HOLDS_NO_LIST",
         RecordRecalled = "RECORD_RECALLED",
         /// Withdraw its ballot first, or copy it into a new draft.
@@ -182,15 +182,15 @@ crate::words! {
         /// Use the certificate of [a role that may](commands.md#roles).
         RoleNotAllowed = "ROLE_NOT_ALLOWED",
         RulesTooNew = "RULES_TOO_NEW",
-        /// See [versions of the rules](upgrading.md#versions-of-the-rules).
+        /// See [versions of the rules](versions.md#versions-of-the-rules).
         RulesTooOld = "RULES_TOO_OLD",
-        /// See [versions of the rules](upgrading.md#versions-of-the-rules).
+        /// See [versions of the rules](versions.md#versions-of-the-rules).
         RulesVersion = "RULES_VERSION",
         SamePerson = "SAME_PERSON",
         SegmentsMissing = "SEGMENTS_MISSING",
-        /// Use the commands, with a key that is [enrolled](membership.md).
+        /// Use the commands, with a key that is [enrolled](../how-to/require-signatures.md).
         SignatureInvalid = "SIGNATURE_INVALID",
-        /// Use the commands, with a key that is [enrolled](membership.md).
+        /// Use the commands, with a key that is [enrolled](../how-to/require-signatures.md).
         SignatureMissing = "SIGNATURE_MISSING",
         /// If the ballot is new, try again in a moment.
         TextMissing = "TEXT_MISSING",

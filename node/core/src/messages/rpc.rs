@@ -282,7 +282,7 @@ pub const RPCS: &[Rpc] = &[
     Rpc::for_people("NodeService/DeclareLoss", ADMINS, ["asked to declare a loss", "demande de déclaration d’une perte"]).before_serving().repeatable(),
     Rpc::for_people("NodeService/ArchiveLog", ADMINS, ["archived old entries of the access log", "archivage d’anciennes entrées du journal des accès"]).repeatable(),
     Rpc::for_people("NodeService/StartUnconfirmed", ADMINS, ["started the node without confirmation", "mise en service du nœud sans confirmation"]).before_serving().repeatable(),
-    Rpc::for_people("NodeService/RotateStoreKey", ADMINS, ["rotated the key of the store", "remplacement de la clé du stockage"]).repeatable(),
+    Rpc::for_people("NodeService/RotateStoreKey", ADMINS, ["rotated the key of the database", "remplacement de la clé du stockage"]).repeatable(),
 
     Rpc::for_nodes("PeerService/Exchange", ["exchanged records", "échange de documents"]).routine().when_suspended(),
     Rpc::for_nodes("PeerService/FetchRecalls", ["fetched recalls", "récupération des rappels"]).routine().when_suspended(),
@@ -292,11 +292,11 @@ pub const RPCS: &[Rpc] = &[
     Rpc::for_nodes("LineService/Relay", ["reached another state through our node", "connexion à un autre État par notre nœud"]).counted().stream(),
     Rpc::for_nodes("LineService/FetchRevocationLists", ["fetched lists of revoked certificates", "récupération de listes de certificats révoqués"]).counted().before_serving(),
 
-    Rpc::for_nodes("CheckpointService/CosignDigest", ["asked us to cosign the state of the agreed list or the roster", "demande de cosignature de l’état de la liste commune ou de la liste des membres"]).counted().needs_list(),
-    Rpc::for_nodes("CheckpointService/GetRoster", ["asked for a newer roster", "demande d’une liste des membres plus récente"]).counted().needs_list().stream(),
-    Rpc::for_nodes("CheckpointService/Cosign", ["asked us to cosign the agreed list", "demande de cosignature de la liste commune"]).counted().needs_list(),
+    Rpc::for_nodes("CheckpointService/CosignDigest", ["asked us to countersign the state of the agreed list or the member list", "demande de contresignature de l’état de la liste commune ou de la liste des membres"]).counted().needs_list(),
+    Rpc::for_nodes("CheckpointService/GetRoster", ["asked for a newer member list", "demande d’une liste des membres plus récente"]).counted().needs_list().stream(),
+    Rpc::for_nodes("CheckpointService/Cosign", ["asked us to countersign the agreed list", "demande de contresignature de la liste commune"]).counted().needs_list(),
 
-    Rpc::for_nodes("WitnessService/AddCheckpoint", ["asked us to cosign its access log", "demande de cosignature de son journal des accès"]).counted().needs_list(),
+    Rpc::for_nodes("WitnessService/AddCheckpoint", ["asked us to countersign its access log", "demande de contresignature de son journal des accès"]).counted().needs_list(),
     Rpc::for_nodes("WitnessService/CompareCheckpoint", ["compared checkpoints of a partner’s access log", "comparaison des points de contrôle du journal d’un partenaire"]).counted().needs_list().before_serving(),
     Rpc::for_nodes("WitnessService/GetWitnessed", ["asked how much of its access log we have seen", "question sur ce que nous avons vu de son journal des accès"]).counted().needs_list().when_suspended().before_serving(),
 

@@ -69,7 +69,7 @@ crate::values::code::codes! {
         Dismissal = "DISMISSAL",
         #[error("this node's backups, for up to {days} days")]
         Backups = "BACKUPS" { days: u32 },
-        #[error("its encrypted rows in PostgreSQL's files, which can be read until the store's key is rotated")]
+        #[error("its encrypted rows in PostgreSQL's files, which can be read until the database key is rotated")]
         DatabaseServer = "DATABASE_SERVER",
         #[error("its encrypted rows in national.db-wal, until the program that reads national.db has ended")]
         WriteAheadLog = "WRITE_AHEAD_LOG",

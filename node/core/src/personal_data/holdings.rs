@@ -63,8 +63,8 @@ crate::values::code::codes! {
         AboveClearance = "ABOVE_CLEARANCE",
         #[error("what is filed under an entry whose text was erased: search for that entry's number")]
         UnderErasedEntries = "UNDER_ERASED_ENTRIES",
-        #[error("other spellings of an annulled subject; annulments before the upgrade to 0.9.0, or lost with a store, \
-                 which have no digests")]
+        #[error("other spellings of an annulled subject; annulments before the upgrade to 0.9.0, or lost with \
+            a database, which have no digests")]
         EarlierAnnulments = "EARLIER_ANNULMENTS",
         #[error("copies that nobody can open: retained ones after a recall, and unconfirmed ones after a restore; \
                  and the court and case of a partner's former consent")]

@@ -73,7 +73,7 @@ impl NoAccess {
             Self::Annulled => paused!(", because its entry was annulled"),
             Self::BeforeExpulsion => paused!(", because the partner was expelled after it was made"),
             Self::UnseenCondition => paused!(", because a policy's approver could not read the provider's condition"),
-            Self::Withheld => paused!(", because this node's store was restored"),
+            Self::Withheld => paused!(", because this node's database was restored"),
         }
     }
 }

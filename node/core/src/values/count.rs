@@ -13,7 +13,6 @@ pub fn counted(number: impl ToString, thing: &str) -> String {
 fn plural(noun: &str) -> String {
     let ends_with = |ends: &[&str]| ends.iter().any(|end| noun.ends_with(end));
     match noun.strip_suffix('y') {
-        _ if noun.ends_with("leaf") => noun.replace("leaf", "leaves"),
         Some(stem) if !stem.ends_with(['a', 'e', 'o', 'u']) => format!("{stem}ies"),
         _ if ends_with(&["s", "x", "ch", "sh"]) => format!("{noun}es"),
         _ => format!("{noun}s"),
@@ -31,7 +30,7 @@ mod tests {
             ("entry", "entries"),
             ("day", "days"),
             ("access", "accesses"),
-            ("leaf", "leaves"),
+            ("log entry", "log entries"),
             ("pair of records", "pairs of records"),
         ] {
             assert_eq!(counted(1_u64, thing), format!("1 {thing}"));

@@ -28,7 +28,8 @@ pub enum InvalidCrl {
     #[error("the list has the unknown critical extension {oid}: have the authority leave it out")]
     CriticalExtension { oid: String },
     #[error(
-        "the list is not signed by an authority of a member in the roster: if an intermediate signed it, add that intermediate's certificate"
+        "the list is not signed by an authority of a member in the member list: if an intermediate signed it, add \
+         that intermediate's certificate"
     )]
     UnknownIssuer,
     #[error(

@@ -87,7 +87,7 @@ fn a_case_with_an_unknown_party_fails() {
     let text = r#"{"name":"n","party":"CA","record":{"kind":"proposal","tier":"public"},"expect":"nothing"}"#;
     let outcome = &run(text)[0];
     assert_eq!((outcome.passed, &outcome.found), (false, &None));
-    assert_eq!(outcome.to_string(), "n: CA is in no roster: correct the case or admit the party");
+    assert_eq!(outcome.to_string(), "n: CA is in no member list: correct the case or admit the party");
 }
 
 #[test]

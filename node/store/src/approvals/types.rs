@@ -185,7 +185,7 @@ pub enum ApprovalError {
          out what is left; then undo it with a new request"
     )]
     Underway { id: String },
-    #[error("approval {id}: item {number} was already submitted and may have taken effect, so it cannot be struck")]
+    #[error("approval {id}: item {number} was already submitted and may have taken effect, so it cannot be excluded")]
     ItemUnderway { id: String, number: usize },
     #[error("approval {id} is {state}: expected running")]
     NotRunning { id: String, state: ApprovalState },

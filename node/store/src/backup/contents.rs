@@ -74,10 +74,10 @@ impl fmt::Display for Contents {
                 write!(f, "the database is half loaded: it lacks {}, such as {first}", counted(missing.len(), "part"))
             }
             Self::Loaded { records, newest_leaf, .. } => {
-                write!(f, "the store has {} of yours, and ", counted(*records, "record"))?;
+                write!(f, "the database has {} of yours, and ", counted(*records, "record"))?;
                 match newest_leaf {
-                    Some(at) => write!(f, "the newest leaf of its access log is of {:.0}", at.to_jiff()),
-                    None => write!(f, "no leaf in its access log"),
+                    Some(at) => write!(f, "the newest entry of its access log is of {:.0}", at.to_jiff()),
+                    None => write!(f, "its access log is empty"),
                 }
             }
         }

@@ -73,7 +73,8 @@ impl Backend {
                             pid = self.pid,
                             wait_event,
                             is_writer,
-                            "the national store's server has not finished a statement for 30 seconds: see pg_stat_activity there"
+                            "the national database's server has not finished a statement for 30 seconds: see \
+                             pg_stat_activity there"
                         );
                     }
                 }
@@ -81,7 +82,8 @@ impl Backend {
                 // That says nothing about the statement.
                 Err(error) if is_full(&error) => tracing::warn!(
                     pid = self.pid,
-                    "the national store's server has no connection free to ask about a running statement: raise its limit"
+                    "the national database's server has no connection free to ask about a running statement: \
+                     raise its limit"
                 ),
                 Ok(Activity::Absent) | Err(_) => unconfirmed += 1,
             }
@@ -91,7 +93,7 @@ impl Backend {
         }
         tracing::warn!(
             pid = self.pid,
-            "the national store's server does not answer a statement: its connection is closed"
+            "the national database's server does not answer a statement: its connection is closed"
         );
     }
 
@@ -113,13 +115,14 @@ impl Backend {
             pid = self.pid,
             wait_event,
             blocked_by,
-            "a statement waits in the national store's server for a lock or a synchronous standby: see pg_stat_activity there"
+            "a statement waits in the national database's server for a lock or a synchronous standby: see \
+             pg_stat_activity there"
         );
         for ended in sqlx::query(END_SILENT_BLOCKERS).bind(self.pid).fetch_all(connection).await? {
             let pid: i32 = ended.try_get("pid")?;
             tracing::warn!(
                 pid,
-                "ended the session of a node that went silent while it held a lock on the national store"
+                "ended the session of a node that went silent while it held a lock on the national database"
             );
         }
         Ok(Activity::Blocked)

@@ -38,10 +38,10 @@ pub(crate) async fn convert(path: &Path) -> Result<(), OpenError> {
     let _lock = Lock::take(path)?;
     let failed = |source| OpenError::File { path: path.to_owned(), source };
     let database = path.canonicalize().map_err(failed)?;
-    tracing::info!("copying the national store once, so that it can give space back");
+    tracing::info!("copying the national database once, so that it can give space back");
     if let Err(error) = replace_with_copy(&database).await {
         remove_copy(&database);
-        tracing::warn!(%error, "the national store cannot give space back yet: the next start tries again");
+        tracing::warn!(%error, "the national database cannot give space back yet: the next start tries again");
         return Ok(());
     }
     // INVARIANT: nothing is written to the copy while a power failure could still bring back the old file.

@@ -22,7 +22,7 @@ const SPARE_BYTES: u64 = 8 * MB;
 /// What no migration may change the number of.
 pub(crate) const COUNTS: &str =
     "SELECT (SELECT COUNT(*) FROM record) || ' records, ' || (SELECT COUNT(*) FROM record_version) || ' versions, '
-    || (SELECT COUNT(*) FROM copy) || ' copies, ' || (SELECT COUNT(*) FROM access_leaf) || ' leaves' AS counts";
+    || (SELECT COUNT(*) FROM copy) || ' copies, ' || (SELECT COUNT(*) FROM access_leaf) || ' log entries' AS counts";
 
 /// The place of the copy, beside the store.
 #[derive(Debug, Clone)]
@@ -61,7 +61,7 @@ impl MigrationCopy {
             let (needed_mb, free_mb) = (needed.div_ceil(MB), free / MB);
             return Err(OpenError::NoRoomToMigrate { path: self.store.clone(), needed_mb, free_mb });
         }
-        tracing::info!(bytes, "copying the national store before its migration");
+        tracing::info!(bytes, "copying the national database before its migration");
         let written = self.write(store).await;
         if written.is_err() {
             self.remove().await.ok();

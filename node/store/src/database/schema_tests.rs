@@ -88,7 +88,7 @@ async fn the_copy_stays_if_a_migration_fails_halfway_or_loses_rows_on_sqlite() {
     store.run("DROP TABLE party_group").await;
     store.run(LEAF).await;
     let error = migrate(&mut store.writer).await.unwrap_err().to_string();
-    assert!(error.contains("2 leaves") && error.contains("store.db.before-migration"), "{error}");
+    assert!(error.contains("2 log entries") && error.contains("store.db.before-migration"), "{error}");
     assert!(store.copy.exists());
 }
 

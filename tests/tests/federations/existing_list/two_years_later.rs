@@ -1,4 +1,4 @@
-//! The steps of docs/keep-up-to-date.md on the published official lists: a desk that has listed Syrian subjects from
+//! The steps of docs/how-to/keep-list-up-to-date.md on the published official lists: a desk that has listed Syrian subjects from
 //! OFAC's file of 2019 imports newer and other lists, and works until it has no gaps.
 
 use std::collections::BTreeMap;

@@ -227,7 +227,7 @@ impl Coalition {
             let status = self.setup.run(member, Role::Admin, &["node", "status"]).await;
             let said = format!("{member}: {error}\n{}{}", status.out, status.err);
             if self.setup.federation.process_id(host).is_none() {
-                assert!(said.contains("other members cosigned more than is known here"), "{said}");
+                assert!(said.contains("other members countersigned more than is known here"), "{said}");
                 self.setup.federation.spawn(host).unwrap();
             }
             self.declare(member).await;
@@ -297,7 +297,7 @@ impl Coalition {
         let asked = self.setup.run(
             member,
             Role::Operator,
-            &["recall", "start", "--lost", "--reason", "The store was lost.", "--yes", "-o", "json"],
+            &["recall", "start", "--lost", "--reason", "The database was lost.", "--yes", "-o", "json"],
         );
         let asked = asked.await;
         // They may be recalled already, but not deleted yet.

@@ -67,7 +67,7 @@ async fn after_a_failover_that_lost_commits_nothing_is_served_until_the_loss_is_
     let mut shell = PgConnection::connect(&standby.url()).await.unwrap();
     let older = "UPDATE store_lease SET expires_at = 0; UPDATE store_note SET value = '1' WHERE name = 'last_write'";
     sqlx::raw_sql(older).execute(&mut shell).await.unwrap();
-    declare_loss(&mut setup, "no leaf").await;
+    declare_loss(&mut setup, "no log entry").await;
     let proven = setup.ok("FR", Role::Auditor, &["audit", "verify"]).await;
     assert!(proven["origin"].as_str().unwrap().ends_with("/access-log/3"), "{proven}");
 }

@@ -129,13 +129,13 @@ async fn without_a_leader_members_and_recipients_go_on_sharing_and_read_since_wh
     setup.federation.kill(DE);
     setup.federation.kill(CA);
     for (member, party) in pairs {
-        setup.until_local_status(member, "nobody has confirmed this node's roster").await;
+        setup.until_local_status(member, "nobody has confirmed this node's member list").await;
         let id = setup.draft(member, &[party]).await;
         let asked = setup.ok(member, Operator, &["proposal", "share", &id, "--with", party]).await;
         let approval = asked["id"].as_str().unwrap();
         let shown = setup.ok(member, Approver, &["approve", "show", approval]).await;
         for answer in [&asked, &shown] {
-            assert!(answer.to_string().contains("roster since 20"), "{answer}");
+            assert!(answer.to_string().contains("member list since 20"), "{answer}");
         }
         setup.approve(member, approval).await;
         until_read(&setup, party, &id).await;

@@ -133,7 +133,7 @@ fn customers_get_the_commands_report_and_csv_against_lists_of_every_format() {
         assert_eq!(page.save("Save the CSV", "csv"), csv.out);
         let report = page.save("Save the report", "html");
         assert_eq!(common_part(&report), common_part(&html.out));
-        assert!(report.contains("It is proven as the list of"), "{report}");
+        assert!(report.contains("It is verified as the list of"), "{report}");
     }
     assert!(page.text("#report").contains("<img src=x>"));
     for width in [320, 1000] {

@@ -1,7 +1,7 @@
 //! `comity demo` as the README shows it: a coalition at work, a tour, and the public site.
 
 use std::io::{BufRead as _, BufReader};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 
 use comity_testkit::wait_until_blocking;
@@ -128,7 +128,7 @@ fn each_claim_of_the_tour_is_true(browser: &mut Browser, axe: &str, visitor: &Vi
     }
 
     browser.click("main button").unwrap();
-    assert!(text(browser).contains("The list is proven"), "{}", text(browser));
+    assert!(text(browser).contains("The list is verified"), "{}", text(browser));
     look_at_stop(browser, axe, "5");
     browser.click("main .warning a").unwrap();
     assert_eq!(parts_in(&text(browser)), [true, true, false, false]);
@@ -233,15 +233,33 @@ fn a_coalition_is_at_work_and_the_tour_takes_one_man_to_a_bank() {
     assert!((1.0..900.0).contains(&browser.find(lowest).unwrap().as_f64().unwrap()), "actions on the first screen");
     let lost = "[...document.querySelectorAll('main a[href^=\"#\"]')].filter(it => !document.querySelector(it.hash))";
     assert_eq!(browser.find(&format!("{lost}.map(it => it.hash).join()")).unwrap(), "");
-    let case = path(browser);
     if let Some(folder) = std::env::var_os(PICTURES) {
-        browser.look_like(1200, 900, false).unwrap();
-        let console = |path: &str| format!("http://{}{path}", visitor.address);
-        for (name, page) in
-            [("console", console("/")), ("case", console(&case)), ("site", format!("{site}en/states.html"))]
-        {
-            browser.open(&page).unwrap();
-            browser.picture(&PathBuf::from(&folder).join(format!("manual-{name}.png"))).unwrap();
-        }
+        take_pictures(browser, &visitor, &site, &PathBuf::from(folder));
     }
+}
+
+/// Saves pictures for the manual. Each is of the page that a person reaches from an address by following these links.
+fn take_pictures(browser: &mut Browser, visitor: &Visitor, site: &str, folder: &Path) {
+    const FIRST_ROW: &str = "main tbody a";
+    browser.look_like(1200, 900, false).unwrap();
+    for (name, person, start, links) in [
+        ("tasks", "fr-operator-desk-1", "/", &[][..]),
+        ("case", "fr-operator-desk-1", "/proposals?filter=QASRELI", &[FIRST_ROW]),
+        ("sections", "fr-operator-desk-1", "/proposals?filter=GHALVERI", &[FIRST_ROW, "a[href$='/edit']"]),
+        ("share", "fr-operator-desk-1", "/proposals?filter=GHALVERI", &[FIRST_ROW, "a[href$='/share']"]),
+        ("staff", "fr-policy-legal-1", "/staff", &[]),
+        ("partners", "fr-policy-legal-1", "/partners", &[]),
+        ("who-saw", "fr-auditor-audit-1", "/audit/records", &[FIRST_ROW]),
+        ("review", "fr-auditor-audit-1", "/audit/report", &[]),
+    ] {
+        act_as(browser, visitor, person);
+        browser.open(&format!("http://{}{start}", visitor.address)).unwrap();
+        for link in links {
+            let address = browser.find(&format!("document.querySelector({link:?}).href")).unwrap();
+            browser.open(address.as_str().unwrap()).unwrap();
+        }
+        browser.picture(&folder.join(format!("manual-{name}.png"))).unwrap();
+    }
+    browser.open(&format!("{site}en/states.html")).unwrap();
+    browser.picture(&folder.join("manual-site.png")).unwrap();
 }

@@ -118,7 +118,8 @@ fn an_auditor_finds_who_read_it(browser: &mut Browser, visitor: &Visitor, axe: &
     browser.fill("input[name='record']", &id.to_lowercase()).unwrap();
     browser.click("main form button").unwrap();
     let found = text(browser);
-    for words in ["Germany", "received it", "has lost access to it since", "desk-1 (operator)", "Cosigned by"] {
+    for words in ["Germany", "received it", "has lost access to it since", "desk-1 (desk officer)", "Countersigned by"]
+    {
         assert!(found.contains(words), "{words}: {found}");
     }
     let asked = browser.find("location.pathname + location.search").unwrap().as_str().unwrap().to_owned();

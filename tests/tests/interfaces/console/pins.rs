@@ -62,7 +62,7 @@ async fn pinned_keys_keep_a_second_certificate_out_and_only_a_warning_gets_round
     let page = format!("/approvals/{}", request(&setup, &PEOPLE).await);
     visitor.act_as("fr-approver-desk-2");
     let shown = visitor.get(&page).text;
-    assert!(shown.contains("Key of desk-1 as operator") && shown.contains("only the listed keys"), "{shown}");
+    assert!(shown.contains("Key of desk-1 as desk officer") && shown.contains("only the listed keys"), "{shown}");
     visitor.send(&page, "approve=yes");
     assert_eq!(setup.ok("FR", Auditor, &["policy", "pins"]).await["enforced"], true);
     let approve = ["approve", "yes", earlier["id"].as_str().unwrap()];

@@ -49,14 +49,14 @@ async fn a_set_is_approved_without_its_struck_item() {
         })
         .await
     };
-    shown(&visitor, &page, "Done: 2. Not done: 0. Struck out: 1.").await;
+    shown(&visitor, &page, "Done: 2. Not done: 0. Excluded: 1.").await;
 
     // "All" leaves out the struck draft, and one with a higher marking.
     visitor.act_as("fr-operator-desk-1");
     setup.draft("FR", &[]).await;
     setup.draft_of("FR", "VELDT, Ana", "The case.").await;
     let check = visitor.send("/sets/table", "go=all").text;
-    assert!(check.contains("Struck out by an approver") && check.contains("Higher marking than most"), "{check}");
+    assert!(check.contains("Excluded by an approver") && check.contains("Higher marking than most"), "{check}");
     assert_eq!(check.matches(" checked").count(), 1, "{check}");
 
     visitor.act_as("de-operator-desk-1");

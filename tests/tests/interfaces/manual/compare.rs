@@ -129,6 +129,10 @@ enum Id<'a> {
     Named(&'a str),
     /// `127.0.0.1:25880`: a free port that the demonstration has found.
     Address,
+    /// `H9E43EFD569152F901E4D`: the code of a screening's alert, which depends on the key.
+    Alert,
+    /// `receipt-20270110T093010Z-b6fc6ba68419`: the name of a receipt's file.
+    Receipt,
 }
 
 fn id_kind(part: &str) -> Option<Id<'_>> {
@@ -142,6 +146,10 @@ fn id_kind(part: &str) -> Option<Id<'_>> {
         None if part.len() >= 8 && is_hexadecimal(part) => Some(Id::Hash(part.len())),
         None if is_named(part) => part.rsplit_once('-').map(|(name, _)| Id::Named(name)),
         None if shape(part) == "999.9.9.9:99999" => Some(Id::Address),
+        None if part.len() == 21 && part.starts_with('H') && is_hexadecimal(&part[1..].to_lowercase()) => {
+            Some(Id::Alert)
+        }
+        None if shape(part).starts_with("receipt-99999999T999999Z-") => Some(Id::Receipt),
         None => None,
     }
 }

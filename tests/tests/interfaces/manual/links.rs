@@ -14,7 +14,8 @@ pub fn broken(page: &Path) -> Vec<String> {
         .collect()
 }
 
-fn leads_somewhere(page: &Path, target: &str) -> bool {
+/// Whether the file and the heading exist to which a link on this page would lead.
+pub fn leads_somewhere(page: &Path, target: &str) -> bool {
     let (file, heading) = target.split_once('#').unwrap_or((target, ""));
     let path = if file.is_empty() { page.to_owned() } else { page.parent().unwrap().join(file) };
     if heading.is_empty() {

@@ -8,6 +8,7 @@ mod page;
 mod repeat;
 mod shell;
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::net::{SocketAddr, TcpListener};
 use std::path::{Path, PathBuf};
@@ -18,8 +19,9 @@ use comity_cli::NODE_PROCESS;
 use comity_demo::federation::{Federation, NodeProgram};
 use comity_demo::ports::reserve_again;
 use comity_testkit::{PATIENCE, try_wait_until_blocking, wait_until_blocking};
-use comity_tests::manual::{all_pages, checkout, pages_in};
+use comity_tests::manual::{all_pages, checkout, files_below, pages_below};
 use comity_tests::mentions::Programs;
+use regex::Regex;
 
 use compare::Examples;
 use page::{End, Page, Typed};
@@ -28,8 +30,11 @@ use shell::Shell;
 /// Only pages with this word in their names are tested.
 const ONE_PAGE: &str = "COMITY_PAGE";
 
+/// Every page of the manual, except those on recovery, which `recovery::` follows after a real loss.
 fn pages() -> Vec<Page> {
-    pages_in("docs").unwrap().iter().map(|path| Page::read(path)).collect()
+    let recovery = checkout().join("docs/how-to/recovery");
+    let paths = pages_below("docs").unwrap();
+    paths.iter().filter(|path| !path.starts_with(&recovery)).map(|path| Page::read(path)).collect()
 }
 
 /// Tests these pages, one after the other, and reports those with other output.
@@ -60,7 +65,7 @@ fn try_pages(pages: &[Page], kept: Option<&Path>) {
 fn pages_for_the_demonstration_show_the_real_output() {
     let mut pages: Vec<Page> = pages().into_iter().filter(Page::is_in_demonstration).collect();
     // Its first commands start the demonstration, in which its others run, too.
-    let first_hour = pages.iter_mut().find(|page| page.name == "first-hour.md").unwrap();
+    let first_hour = pages.iter_mut().find(|page| page.name == "start/first-hour.md").unwrap();
     let start = first_hour.typed.iter().position(|typed| typed.command.contains("--keep")).unwrap();
     let set_up = Page { name: first_hour.name.clone(), typed: first_hour.typed.drain(..=start).collect() };
     let room = tempfile::tempdir().unwrap();
@@ -89,11 +94,36 @@ fn links_lead_to_existing_files_and_headings() {
 fn the_first_page_of_the_manual_links_to_every_page() {
     let docs = checkout().join("docs");
     let contents = fs::read_to_string(docs.join("README.md")).unwrap();
-    let names = docs.read_dir().unwrap().map(|page| page.unwrap().file_name().into_string().unwrap());
-    let mut unlisted: Vec<String> =
-        names.filter(|name| name.ends_with(".md") && !contents.contains(&format!("({name})"))).collect();
-    unlisted.sort();
+    let pages = pages_below("docs").unwrap();
+    let names = pages.iter().map(|page| page.strip_prefix(&docs).unwrap().display().to_string());
+    let unlisted: Vec<String> = names.filter(|name| !contents.contains(&format!("({name})"))).collect();
     assert_eq!(unlisted, ["README.md"]);
+}
+
+#[test]
+fn pages_that_programs_and_deployment_files_name_exist() {
+    let path_in_docs = Regex::new(r"\bdocs/[a-z_/-]+(\.[a-z]+(#[a-z-]+)?)?").unwrap();
+    let mut named = BTreeSet::new();
+    for folder in ["cli", "deploy", "docs/examples", "node", "proto"] {
+        for file in files_below(folder).unwrap() {
+            let text = String::from_utf8_lossy(&fs::read(&file).unwrap()).into_owned();
+            named.extend(path_in_docs.find_iter(&text).map(|found| found.as_str().to_owned()));
+        }
+    }
+    assert!(named.contains("docs/how-to/import-daily.md"), "{named:?}");
+    named.retain(|path| !links::leads_somewhere(&checkout().join("README.md"), path));
+    assert_eq!(named, BTreeSet::new());
+}
+
+#[test]
+fn titles_that_the_console_and_published_sites_quote_stay() {
+    for (page, title) in [
+        ("docs/reference/personal-data.md", "# Personal data"),
+        ("docs/spec/proof.md", "# The proof of the published list"),
+        ("docs/start/first-hour.md", "# The first hour"),
+    ] {
+        assert_eq!(fs::read_to_string(checkout().join(page)).unwrap().lines().next(), Some(title));
+    }
 }
 
 #[test]

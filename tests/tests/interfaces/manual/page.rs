@@ -3,9 +3,11 @@
 use std::fs;
 use std::path::Path;
 
+use comity_tests::manual::checkout;
+
 /// A page of the manual.
 pub struct Page {
-    /// Its file's name.
+    /// Its path below `docs`.
     pub name: String,
     /// Its commands, in order.
     pub typed: Vec<Typed>,
@@ -41,7 +43,7 @@ impl Page {
     }
 
     pub fn read(path: &Path) -> Self {
-        let name = path.file_name().unwrap().to_string_lossy().into_owned();
+        let name = path.strip_prefix(checkout().join("docs")).unwrap().display().to_string();
         let text = fs::read_to_string(path).unwrap();
         Self { typed: commands(&name, &text), name }
     }
@@ -50,15 +52,16 @@ impl Page {
 fn commands(page: &str, text: &str) -> Vec<Typed> {
     let mut typed = Vec::new();
     let mut lines = text.lines().enumerate();
-    while let Some((n, line)) = lines.next() {
+    while let Some((_, line)) = lines.next() {
         let Some(language) = line.trim_start().strip_prefix("```") else { continue };
+        // The block of a numbered step is indented.
+        let indent = &line[..line.len() - line.trim_start().len()];
+        let inside = lines.by_ref().take_while(|(_, line)| line.trim() != "```");
         let block: Vec<(usize, &str)> =
-            lines.by_ref().take_while(|(_, line)| line.trim() != "```").map(|(n, line)| (n + 1, line)).collect();
+            inside.map(|(n, line)| (n + 1, line.strip_prefix(indent).unwrap_or(line))).collect();
         match language {
-            "sh" | "console" => {
-                assert!(line.starts_with('`'), "{page}:{}: a block of commands is not indented", n + 1);
-                typed.extend(if language == "sh" { alone(&block) } else { with_output(&block) });
-            }
+            "sh" => typed.extend(alone(&block)),
+            "console" => typed.extend(with_output(&block)),
             _ => {
                 let hidden = block.iter().find(|(_, line)| {
                     let words = line.trim_start_matches("$ ");
@@ -146,11 +149,11 @@ END
 comity c \\
     --d
 ```
-```console
-$ comity e      # exit code 3
-error: f
-$ comity g      # Ctrl-C stops it
-```
+   ```console
+   $ comity e      # exit code 3
+   error: f
+   $ comity g      # Ctrl-C stops it
+   ```
 ";
     let typed = commands("page", text);
     let found: Vec<(usize, &str, Option<&[String]>, End)> =

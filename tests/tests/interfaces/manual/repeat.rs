@@ -35,13 +35,12 @@ pub fn is_allowed(command: &str, ran: &Ran) -> bool {
     only_reads || is_too_early
 }
 
-/// `None` unless the line is a single call of `comity`, of `comity-node`, or of `approved` in `four-states.sh`.
+/// `None` unless the line is a single call of `comity` or of `comity-node`.
 fn noun_and_verb(command: &str) -> Option<(&str, &str)> {
     let mut words = command.split_whitespace();
     let is_single = ![";", "|", "&", ">>", "$("].iter().any(|sign| command.contains(sign));
     let mut noun = match words.next().filter(|_| is_single)? {
         "comity" | "comity-node" => words.next()?,
-        "approved" => words.nth(1)?,
         _ => return None,
     };
     while OPTIONS_BEFORE_NOUN.contains(&noun) {

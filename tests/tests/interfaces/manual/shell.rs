@@ -48,8 +48,8 @@ impl Shell {
         for folder in ["bin", "home", "desk", "commands", "tmp"] {
             fs::create_dir_all(room.join(folder)).unwrap();
         }
-        // Pages name files of the project relative to the checkout.
-        for folder in ["cli", "deploy", "docs", "node", "proto"] {
+        // Pages name the examples, which the package has too, and the specifications name their vectors.
+        for folder in ["docs", "node"] {
             symlink(checkout.join(folder), room.join("desk").join(folder)).unwrap();
         }
         let program = env!("CARGO_BIN_EXE_comity-under-test");

@@ -234,7 +234,7 @@ impl Caller<'_> {
             }
             "RecallService/ListLostRecords" => v1::ListLostRecordsRequest::default().encode_to_vec(),
             "RecallService/RecallLostRecords" => {
-                v1::RecallLostRecordsRequest { reason: "The store was lost.".into(), ..Default::default() }
+                v1::RecallLostRecordsRequest { reason: "The database was lost.".into(), ..Default::default() }
                     .encode_to_vec()
             }
             "ImportService/ImportList" => {

@@ -123,7 +123,7 @@ async fn wherever_a_typed_word_is_stored_the_search_finds_it_or_says_that_it_doe
 /// `COMITY_WRITE_PAGES=1` writes it.
 #[test]
 fn the_table_in_the_manual_is_the_inventory() {
-    const HEAD: &str = "| what | where | sealed | searched | removed by |\n|---|---|---|---|---|\n";
+    const HEAD: &str = "| what | where | encrypted | searched | removed by |\n|---|---|---|---|---|\n";
     let yes_no = |is_so| if is_so { "yes" } else { "no" };
     let rows = INVENTORY.iter().map(|kept| {
         let home = match kept.home {
@@ -134,11 +134,5 @@ fn the_table_in_the_manual_is_the_inventory() {
         let searched = yes_no(matches!(kept.search, Search::Finds(_)));
         format!("| {} | {home} | {} | {searched} | {} |\n", kept.what, yes_no(kept.is_sealed), kept.removed_by)
     });
-    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/personal-data.md");
-    let page = std::fs::read_to_string(path).unwrap();
-    let expected = format!("{}{HEAD}{}", page.split_once(HEAD).unwrap().0, String::from_iter(rows));
-    if std::env::var_os("COMITY_WRITE_PAGES").is_some() {
-        std::fs::write(path, &expected).unwrap();
-    }
-    assert_eq!(std::fs::read_to_string(path).unwrap(), expected);
+    comity_testkit::assert_generated("reference/personal-data.md", &format!("\n{HEAD}{}", String::from_iter(rows)));
 }

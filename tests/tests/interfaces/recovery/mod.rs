@@ -1,4 +1,4 @@
-//! Tests the pages in `docs/recovery`. Each test causes the loss that a page is about, and runs the page's commands.
+//! Tests the pages in `docs/how-to/recovery`. Each test causes the loss that a page is about, and runs the page's commands.
 
 mod page;
 

@@ -1,4 +1,4 @@
-//! Runs a page of `docs/recovery` unchanged. Each line runs in its own shell, as the person that its prompt names.
+//! Runs a page of `docs/how-to/recovery` unchanged. Each line runs in its own shell, as the person that its prompt names.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -28,7 +28,7 @@ pub(crate) struct Typed {
 }
 
 pub(crate) fn folder() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/recovery")
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/how-to/recovery")
 }
 
 fn read(page: &str) -> String {

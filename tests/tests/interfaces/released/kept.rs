@@ -96,7 +96,7 @@ pub fn unpack(release: &Release) -> (tempfile::TempDir, PathBuf) {
     let folder = tempfile::tempdir().unwrap();
     let archive = release.folder.join("federation.tar.zst");
     let unpacked = Command::new("tar").args(["-x", "--zstd", "-f"]).arg(archive).arg("-C").arg(folder.path()).status();
-    assert!(unpacked.unwrap().success(), "the federation of {} cannot be unpacked", release.name);
+    assert!(unpacked.unwrap().success(), "the coalition of {} cannot be unpacked", release.name);
     let root = folder.path().join("federation");
     (folder, root)
 }
@@ -123,5 +123,5 @@ async fn take_ports(hosts: &[Host]) -> Vec<TcpListener> {
 }
 
 async fn listen(address: &str) -> TcpListener {
-    wait_until(&format!("{address}, which the kept federation needs"), async || TcpListener::bind(address)).await
+    wait_until(&format!("{address}, which the kept coalition needs"), async || TcpListener::bind(address)).await
 }

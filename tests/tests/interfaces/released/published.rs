@@ -79,7 +79,7 @@ fn the_pages_of_an_older_edition_are_not_proven() {
             assert!(flat(&said).contains(&format!("{pages} files of another version are UNCHECKED")), "{said}");
             let json = machine.json("verify list --files-only");
             assert!(json["proven"] == true && json["pages"] == pages && json["pages_proven"] == false, "{json}");
-            machine.refused("verify list --require-pages", "its pages are not proven");
+            machine.refused("verify list --require-pages", "its pages are not verified");
         };
         assert_unproven();
         // A mirror can change a page together with its hash.
@@ -212,7 +212,7 @@ fn a_machine_that_verified_a_newer_edition_refuses_an_older_one() {
         let position = &machine.json("verify list --files-only")["size"];
         fs::remove_file(machine.path("newer/more.html")).unwrap();
         machine.ok("verify newer");
-        let problem = format!("edition {edition} at position {position}, and this machine has verified edition 11");
+        let problem = format!("format {edition} and list version {position}, and this machine has verified format 11");
         machine.refused("verify list", &problem);
         if release != FIRST {
             machine.remove_site();

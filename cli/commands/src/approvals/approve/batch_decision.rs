@@ -95,7 +95,7 @@ async fn wait_until_finished(
             Err(error) if is_overload(&error) => {}
             Err(error) => {
                 bar.finish_and_clear();
-                session.output.note("the set is approved, and it is not known how far the node has carried it out");
+                session.output.note("the batch is approved, and it is not known how far the node has carried it out");
                 let id = &approval.id;
                 return Err(about(id).refused(error).next(format!("comity approve show {id}")));
             }

@@ -132,7 +132,7 @@ pub(super) fn confirm_and_sign(
     yes: bool,
 ) -> Result<Vec<ItemSignature>, Failure> {
     let key = signing::load(key_file(node)?).explained()?;
-    let (id, commands) = (signing::key_id(&key), counted(to_sign.commands().len(), "command"));
+    let (id, commands) = (signing::key_id(&key), counted(to_sign.commands().len(), "log entry"));
     if session.output.can_ask() && !yes {
         for (number, command) in to_sign.commands() {
             session.output.note(&format!("{number:>4}  {}", one_line(&command.in_words())));

@@ -110,12 +110,12 @@ fn show_returning(page: &mut Page, change: &Change) {
     let mut change = change.clone();
     let (records, newest_leaf) = change.take_store_figures();
     if records.is_some() || newest_leaf.is_some() {
-        page.heading("What this store has");
+        page.heading("What this database has");
         page.fields("own records", records.map(|count| format!("{count} within your clearance")));
-        page.fields("newest leaf", newest_leaf.map(crate::input::time_argument::local_core));
+        page.fields("last log entry", newest_leaf.map(crate::input::time_argument::local_core));
         page.prose("If that is less or older than you expect, refuse this, and restore a better copy.");
     }
-    page.heading("The clearances and policies that return with this store");
+    page.heading("The clearances and policies that return with this database");
     page.prose(
         "Later changes are lost. Nobody reads a record, and nothing is released, until a policy officer has \
         applied those again or confirmed these.",
@@ -199,7 +199,7 @@ fn write_dates_in_words(value: &mut Value, is_date: bool) {
 fn field(page: &mut Page, difference: &Difference) {
     let Difference { path, before, after } = difference;
     if !path.is_empty() {
-        page.line(&format!("  {}", path.replace('_', " ")));
+        page.line(&format!("  {}", path.replace('_', " ").replace('.', ": ")));
     }
     for (label, texts) in [("old", before), ("new", after)] {
         for text in texts {
@@ -260,7 +260,7 @@ mod tests {
         let at = |part: &str| text.find(part).unwrap_or_else(|| panic!("{part}: {text}"));
         assert!(at("old") < at("He gave the order.") && at("He gave the order.") < at("She gave the order."));
         assert!(at(&format!("{ID} without its sources")) < at(&format!("NOTHING of {ID}: no policy permits it")));
-        assert!(!text.contains("subject.names\n    old"), "{text}");
+        assert!(!text.contains("subject: names\n    old"), "{text}");
         assert_eq!((rest.get("change"), rest.get("reaches")), (None, None));
         assert_eq!(rest["records"][0]["document"], json!({ "date": "about 2017-04", "title": "1960/1962" }));
     }

@@ -19,7 +19,7 @@ pub(super) fn show(page: &mut Page, item: &BatchItem, of: usize, to_sign: Option
     page.heading(&format!("=== Item {} of {of}: {}", item.number, one_line(&item.name)));
     page.field("id", &item.id);
     page.field("title", one_line(&item.title));
-    page.field("author", &item.author);
+    page.field("author", crate::connection::wire::person(&item.author));
     page.fields("ATTENTION", super::warnings::paragraphs(&item.attention));
     if item.state != ItemState::Waiting {
         page.field("result", result(item));

@@ -7,7 +7,7 @@ use comity_core::approvals::outcome::{NodeAfterLoss, Outcome};
 use comity_core::messages::reason::Reason;
 use comity_core::personal_data::erasure::ErasureResidue;
 
-const CORRECT_VOTE: &str = "an operator replaces the vote that counts: comity ballot vote ... --correct";
+const CORRECT_VOTE: &str = "a desk officer replaces the vote that counts: comity ballot vote ... --correct";
 
 /// Empty while there is no outcome.
 pub(super) fn in_words(approval: &Approval) -> String {
@@ -17,7 +17,7 @@ pub(super) fn in_words(approval: &Approval) -> String {
         Some(LateEffect::Happened) => "It had been submitted, and has taken effect all the same",
         Some(LateEffect::Possible) if approval.goes_to_log() => {
             "It had been submitted. This node no longer sends it, but other nodes may hold it, so it may still take \
-             effect. The operators then get a task to undo it"
+             effect. The desk officers then get a task to undo it"
         }
         Some(LateEffect::Possible) => "An earlier attempt was interrupted, and may have taken effect",
     };

@@ -30,9 +30,9 @@ pub(super) fn show(page: &mut Page, view: &Approval) {
     if view.set.is_none() {
         page.field("about", &view.resource);
     }
-    page.field("author", view.author.to_string());
+    page.field("author", crate::connection::wire::person(&view.author));
     page.field("requested", time_argument::local(view.create_time));
-    page.field("decided by", view.decided_by.as_ref().map(ToString::to_string).unwrap_or_default());
+    page.field("decided by", view.decided_by.as_ref().map(crate::connection::wire::person).unwrap_or_default());
     page.field("decided", time_argument::local(view.decide_time));
     page.field("ballot due", time_argument::local(view.ballot_due_time));
     page.field("request due", view.due_day.map(|day| day.to_string()).unwrap_or_default());
@@ -60,7 +60,7 @@ pub(super) fn show_review_reasons(page: &mut Page, view: &Approval) {
         let since = if examined.is_text_replaced { ", which has been replaced since" } else { "" };
         let evidence: Vec<String> = examined.evidence.iter().map(ToString::to_string).collect();
         let evidence = if evidence.is_empty() { "none".to_owned() } else { evidence.join(", ") };
-        page.field(&examined.entry.to_string(), format!("text {}{since}; evidence: {evidence}", examined.text_digest));
+        page.field(&examined.entry.to_string(), format!("its text at the review{since}; evidence: {evidence}"));
     }
 }
 

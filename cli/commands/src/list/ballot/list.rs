@@ -60,7 +60,7 @@ pub(super) async fn list(
     rows.truncate(limit);
     session.output.show(&BallotsView { ballots: &ballots }, |style| {
         let headings =
-            ["WHAT", "BALLOT", "KIND", "STATUS", "DETAILS", "DUE (LIST TIME)", "PROPOSER", "ENTRY", "TABLED"];
+            ["WHAT", "BALLOT", "KIND", "STATUS", "DETAILS", "DUE (CONFIRMED TIME)", "PROPOSER", "ENTRY", "TABLED"];
         table(style, &headings, rows.iter().filter_map(|row| cells(row)).collect())
     })?;
     if rows.iter().any(|row| row.len() > 1) {

@@ -42,7 +42,7 @@ pub(super) fn page(style: &Style, ballot: &Ballot, tabled: &TabledCommand, backg
     }
     // Both are in list time, which advances only when enough members attest a later time.
     page.field("tabled", time_argument::by_list(ballot.table_time));
-    page.field("list time now", time_argument::by_list(ballot.list_time));
+    page.field("now", time_argument::by_list(ballot.list_time));
     page.fields(
         "votes",
         ballot.votes.iter().map(|vote| {

@@ -103,9 +103,9 @@ pub(super) async fn once(
         let mut page = Page::new(style);
         page.heading(&format!("Published: the list of {}", view.index.name));
         let (index, counts) = (&view.index, &view.index.counts);
-        page.field("position", format!("{} under root {}", counted(index.size, "publication"), index.root));
+        page.field("version", format!("{} under root {}", counted(index.size, "published decision"), index.root));
         page.field("entries", format!("{}, with {}", counts.entries, counted(counts.names, "name")));
-        page.fields("annulled", index.withheld.iter().map(|id| format!("{id}: withheld, not yet agreed")));
+        page.fields("annulled", index.withheld.iter().map(|id| format!("{id}: withheld, not yet confirmed")));
         page.field("measures", format!("{} in force", counts.measures));
         page.field("files", format!("{}, and {}", index.files.len() + 1, counted(index.deltas.len(), "delta")));
         page.field(
@@ -117,7 +117,7 @@ pub(super) async fn once(
         );
         if let Some(last) = view.index.deltas.last() {
             let changes = format!("{} added, {} changed, {} removed", last.added, last.modified, last.deleted);
-            page.field("last delta", format!("{}: {changes}, since position {}", last.name, last.from));
+            page.field("last delta", format!("{}: {changes}, since version {}", last.name, last.from));
         }
         page.finish()
     })?;

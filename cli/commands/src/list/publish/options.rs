@@ -24,7 +24,7 @@ pub(crate) struct PublishOptions {
     pub(super) older: OlderOption,
     #[command(flatten)]
     pub(super) max_age: MaxAgeOption,
-    /// The genesis that the list is verified against [default: that of the context]
+    /// The founding file that the list is verified against [default: that of the context]
     #[arg(long, value_name = "FILE")]
     pub(super) genesis: Option<PathBuf>,
     /// Add the pages of the public site to a folder that was published without them

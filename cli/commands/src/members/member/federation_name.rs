@@ -34,15 +34,16 @@ pub(super) fn confirm(
             session.ask(&question)?
         }
         None => {
-            return Err(Failure::usage("there is no terminal to confirm that this is the right federation")
+            return Err(Failure::usage("there is no terminal to confirm that this is the right coalition")
                 .next("repeat this with --federation HEX, as you received it through a separate channel"));
         }
     };
     let (name, typed) = (genesis.federation().to_string(), text::code(&typed).to_lowercase().replace([' ', '-'], ""));
     let problem = match name.starts_with(&typed) {
-        false => format!("{file} belongs to another federation, not to {typed}; nothing was written"),
-        true if typed.len() < DIGITS => format!("give all {DIGITS} digits of the federation's name"),
+        false => format!("{file} belongs to another coalition, not to {typed}; nothing was written"),
+        true if typed.len() < DIGITS => format!("give all {DIGITS} digits of the founding file's fingerprint"),
         true => return Ok(()),
     };
-    Err(Failure::new(Exit::VerificationFailed, problem).next("ask a member to read out the federation's name again"))
+    Err(Failure::new(Exit::VerificationFailed, problem)
+        .next("ask a member to read out the founding file's fingerprint again"))
 }

@@ -48,13 +48,13 @@ pub(crate) struct GenesisOptions {
     /// A body whose sanctions bind a member, so that its measures count as the member's; may be repeated
     #[arg(long, value_name = "CODE=BODY", value_parser = parse_implements)]
     implements: Vec<(MemberId, MemberId)>,
-    /// When the genesis was created; list time starts there [default: now]
+    /// When the founding file was created; confirmed time starts there [default: now]
     #[arg(long, value_name = "INSTANT")]
     created: Option<Timestamp>,
     /// The file to write
     #[arg(short = 'O', long, value_name = "FILE")]
     out: PathBuf,
-    /// Replace the file if it exists; the new file defines a different federation
+    /// Replace the file if it exists; the new file defines a different coalition
     #[arg(long)]
     force: bool,
     /// Do not ask for confirmation
@@ -102,7 +102,7 @@ pub(super) fn run(options: GenesisOptions, session: &mut Session<'_>) -> Result<
     };
     if options.force && options.out.exists() {
         let what =
-            format!("{} will be replaced; nodes of that federation will not know the new one", options.out.display());
+            format!("{} will be replaced; nodes of that coalition will not know the new one", options.out.display());
         session.confirm(&what, "replace", options.yes)?;
     }
     write_genesis(session, &document, &options.out, options.force)
@@ -134,9 +134,9 @@ fn write_genesis(
     force: bool,
 ) -> Result<(), Failure> {
     let bytes =
-        document.indented().map_err(|e| Failure::error(format!("the genesis cannot be written as JSON: {e}")))?;
+        document.indented().map_err(|e| Failure::error(format!("the founding file cannot be written as JSON: {e}")))?;
     let genesis = Genesis::from_bytes(&bytes).map_err(|violations| {
-        Failure::new(Exit::Error, "the genesis would not be valid; nothing was written").fields(&violations)
+        Failure::new(Exit::Error, "the founding file would not be valid; nothing was written").fields(&violations)
     })?;
     session.write_new(out, &bytes, force)?;
     let voters = genesis.voters().count();
@@ -155,13 +155,13 @@ fn write_genesis(
     session.output.show(&view, |style| {
         let mut page = Page::new(style);
         page.heading(&format!("{}: {}", view.file, view.name));
-        page.field("federation", &view.federation);
+        page.field("coalition", &view.federation);
         page.field("to confirm", super::federation_name::grouped_digits(&view.federation));
         page.fields("rules", view.rules.iter().map(|rule| rule.line(view.voters)));
         page.field("rules version", view.rules_version.to_string());
         page.field("reverse silence", counted(view.reverse_silence_days, "day"));
         page.field("review", format!("every {}", counted(view.review_months, "month")));
-        page.field("agreed once", format!("{} of {} have cosigned", view.cosigners_needed, view.voters));
+        page.field("published once", format!("{} of {} have countersigned", view.cosigners_needed, view.voters));
         page.finish() + "\n" + &rows_table(style, &view.members)
     })?;
     let mut meanings: Vec<String> = Vec::new();
@@ -175,9 +175,10 @@ fn write_genesis(
     if let Some(warning) = Genesis::too_few_voters(voters) {
         session.output.note(&format!("warning: {warning}"));
     }
-    session
-        .output
-        .note("next:  give every member exactly this file, and have each compare the federation's name through a separate channel");
+    session.output.note(
+        "next:  give every member exactly this file, and have each compare the founding file's fingerprint \
+            through a separate channel",
+    );
     Ok(())
 }
 

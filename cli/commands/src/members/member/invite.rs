@@ -36,14 +36,14 @@ pub(super) async fn run(session: &mut Session<'_>, out: &Path, force: bool) -> R
     session.output.show(&view, |style| {
         let mut page = Page::new(style);
         page.heading(&format!("{}: an invitation to {}", view.file, view.name));
-        page.field("federation", &view.federation);
+        page.field("coalition", &view.federation);
         page.field("to confirm", federation_name::grouped_digits(&view.federation));
         page.field(
             "contains",
             format!(
                 "{}, {}; {}",
                 view.commands.count(),
-                counted(view.publications, "publication"),
+                counted(view.publications, "published decision"),
                 view.commands.replayed()
             ),
         );
@@ -54,8 +54,8 @@ pub(super) async fn run(session: &mut Session<'_>, out: &Path, force: bool) -> R
     warn(session, &list);
     known_voters::warn_if_too_few(session, list.known_signers.as_ref());
     session.output.note(&format!(
-        "next:  send it, give them the federation's name through a separate channel, and have them run\n       comity member join {} \
-         --member CODE --endpoint HOST:PORT --keys DIR",
+        "next:  send it, give them the founding file's fingerprint through a separate channel, and have them \
+         run\n       comity member join {} --member CODE --endpoint HOST:PORT --keys DIR",
         out.display()
     ));
     Ok(())
@@ -113,17 +113,17 @@ impl CommandsView {
     }
 
     pub(super) fn count(&self) -> String {
-        counted(self.commands, "command")
+        counted(self.commands, "log entry")
     }
 
     /// Says how many of the log's entries were replayed.
     pub(super) fn replayed(&self) -> String {
-        let after_state = |before| format!("{} replayed after a cosigned state", self.commands - before);
+        let after_state = |before| format!("{} replayed after a countersigned state", self.commands - before);
         self.state_commands.map_or_else(|| "all replayed".to_owned(), after_state)
     }
 
     pub(super) fn add_digests(&self, page: &mut Page) {
-        page.fields("known voters", self.known_voters.iter().map(comity_verdict::list::signers_in_words));
+        page.fields("trusted members", self.known_voters.iter().map(comity_verdict::list::signers_in_words));
         for (name, digest) in ["digest", "state digest"].into_iter().zip(&self.digests) {
             page.field(name, digest.to_string());
         }
@@ -162,9 +162,9 @@ pub(super) fn warn(session: &mut Session<'_>, list: &ReplayedList) {
     let not_agreed = list.state.commands().size().saturating_sub(list.agreed_commands);
     if not_agreed > 0 {
         session.output.note(&format!(
-            "warning: the invitation ends with {} that too few nodes have cosigned. Their signatures are valid, but only the inviting \
-             member confirms that none is missing",
-            counted(not_agreed, "command")
+            "warning: the invitation ends with {} that too few nodes have countersigned. Their signatures are valid, \
+             but only the inviting member confirms that none is missing",
+            counted(not_agreed, "log entry")
         ));
     }
     if let Some(start) = list.start.as_ref().filter(|start| start.voters_depend_on_silence) {

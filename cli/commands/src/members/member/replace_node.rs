@@ -123,7 +123,7 @@ fn recovery_file(options: &ReplaceNodeOptions) -> PathBuf {
 /// The member's state in the roster, if its node can be replaced.
 fn replaceable(invitation: &Invitation, member: MemberId) -> Result<&MemberState, Failure> {
     let standing = invitation.list.state.roster().get(member).ok_or_else(|| {
-        Failure::new(Exit::NotFound, format!("{member} is neither a member nor a recipient of this federation"))
+        Failure::new(Exit::NotFound, format!("{member} is neither a member nor a recipient of this coalition"))
             .next("comity member join --help")
     })?;
     let conflict = |why: &str| Failure::new(Exit::Conflict, format!("{member} is {}: {why}", standing.status));
@@ -161,8 +161,8 @@ fn recovery_key(
 /// Describes the alternative: three new keys, adopted by ballot.
 fn by_ballot(member: MemberId) -> String {
     format!(
-        "without it the members decide:  comity pki init --member {member} --dir new, and another member's operator runs  comity member \
-         replace-keys {member} new/{}/{MEMBER_FILE} --next-incarnation --statement TEXT",
+        "without it the members decide:  comity pki init --member {member} --dir new, and another member's desk \
+         officer runs  comity member replace-keys {member} new/{}/{MEMBER_FILE} --next-incarnation --statement TEXT",
         member.to_lowercase()
     )
 }

@@ -50,7 +50,7 @@ fn page(style: &Style, view: &Roster) -> String {
     let headings = [
         "MEMBER",
         "STATUS",
-        "SINCE (LIST TIME)",
+        "SINCE (CONFIRMED TIME)",
         "PART",
         "IMPLEMENTS",
         "CEILING",
@@ -83,7 +83,7 @@ pub(super) async fn show(session: &mut Session<'_>, member: MemberId) -> Result<
         page.field("endpoint", &view.endpoint);
         page.field("for the public", view.contact.as_ref().map(ToString::to_string).unwrap_or_default());
         page.field("ceiling", view.ceiling.to_string());
-        page.field("node", format!("incarnation {}", view.incarnation));
+        page.field("node", format!("node number {}", view.incarnation));
         let attested = time_argument::local(view.attest_time);
         page.field("attested", if attested.is_empty() { attested } else { format!("{attested} (by its own clock)") });
         let revoked = |revoked: bool| if revoked { " (revoked)" } else { "" };

@@ -37,7 +37,7 @@ pub(crate) struct InitOptions {
     /// Where its node listens for peers; `member genesis --endpoint` can still set it
     #[arg(long, default_value = "", value_name = "HOST:PORT")]
     endpoint: String,
-    /// The highest tier that its node is accredited for. It cannot be changed later
+    /// The highest classification level that its node is accredited for. It cannot be changed later
     #[arg(long, default_value_t = RosterMember::DEFAULT_CEILING, value_name = "TIER")]
     ceiling: Tier,
     /// Set up a recipient, which receives records and has no vote. Its node holds no list
@@ -108,7 +108,7 @@ pub(super) fn run(session: &mut Session<'_>, options: InitOptions) -> Result<(),
         page.fields("decision key", [DECISION_KEY_FILE, &view.decision_key]);
         page.fields("node key", [NODE_KEY_FILE, &view.node_key]);
         page.fields("recovery key", [RECOVERY_KEY_FILE, &view.recovery_key]);
-        page.field("for the genesis", format!("{MEMBER_FILE} (public)"));
+        page.field("for the others", format!("{MEMBER_FILE} (public)"));
         page.fields("passphrase", encrypted.then_some("set; without it the encrypted keys are lost"));
         page.finish()
     })?;

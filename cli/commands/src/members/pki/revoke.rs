@@ -105,7 +105,7 @@ pub(super) async fn run(session: &mut Session<'_>, options: &RevokeOptions) -> R
         }
         if is_removed {
             let path = certificate.display();
-            session.output.note(&format!("{path} has left the roster, so the nodes refuse all that it issued"));
+            session.output.note(&format!("{path} has left the member list, so the nodes refuse all that it issued"));
         }
     }
     if !view.revoked.is_empty() {

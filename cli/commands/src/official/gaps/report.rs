@@ -99,7 +99,7 @@ pub(super) async fn run(filter: &FilterOptions, all: bool, session: &mut Session
             .note(&format!("once you have read these remarks and reasons, and none ends a listing:  {command}"));
     }
     if !is_operator && !view.gaps.is_empty() {
-        session.output.note("an operator can close or dismiss them");
+        session.output.note("a desk officer can close or dismiss them");
     } else if view.gaps.iter().any(|gap| matches!(gap.step, GapStep::Draft | GapStep::Amend | GapStep::Attach)) {
         session
             .output

@@ -196,7 +196,7 @@ fn parse(text: &str, is_same: bool) -> Result<Vec<MatchPair>, String> {
         pairs.push(MatchPair { a, b, is_same });
     }
     if pairs.len() > DECISION_SET_MAX {
-        return Err(format!("{} pairs: a set has at most {DECISION_SET_MAX}, so split the file", pairs.len()));
+        return Err(format!("{} pairs: a batch has at most {DECISION_SET_MAX}, so split the file", pairs.len()));
     }
     Ok(pairs)
 }

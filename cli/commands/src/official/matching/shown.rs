@@ -38,7 +38,8 @@ impl Confirmation {
             Some(shown) => Err(Failure::new(
                 Exit::Conflict,
                 format!(
-                    "this is not the set that was shown as {shown}, so nothing was stored: see it again without --shown"
+                    "this is not the batch that was shown as {shown}, so nothing was stored: see it again \
+                     without --shown"
                 ),
             )
             .next("comity match list")),
@@ -122,7 +123,8 @@ pub(super) fn summary(new: usize, all: usize, code: &str, is_stored: bool) -> St
         format!("nothing to store, {left_out} left out")
     } else {
         format!(
-            "{new} new, {left_out} left out; nothing is stored yet\nto store exactly this set, repeat the command with --shown {code}"
+            "{new} new, {left_out} left out; nothing is stored yet\nto store exactly this batch, repeat the command \
+             with --shown {code}"
         )
     }
 }

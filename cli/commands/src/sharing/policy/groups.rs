@@ -26,7 +26,7 @@ pub(crate) enum GroupCommand {
     Set {
         /// The group; the @ can be left out
         group: GroupName,
-        /// All its members, by code; they need not be in the federation yet
+        /// All its members, by code; they need not be in the coalition yet
         #[arg(value_name = "PARTY", value_delimiter = ',', required = true)]
         members: Vec<MemberId>,
     },
@@ -80,7 +80,7 @@ async fn list(session: &mut Session<'_>, node: &Node) -> Result<(), Failure> {
     let view = all(node).await?;
     session.output.show(&view, |style| {
         let rows = view.groups.iter().map(|group| {
-            let left_out = [(&group.suspended, "suspended"), (&group.outside, "not in the federation")];
+            let left_out = [(&group.suspended, "suspended"), (&group.outside, "not in the coalition")];
             let left_out = left_out.iter().filter(|(parties, _)| !parties.is_empty());
             let left_out: Vec<String> =
                 left_out.map(|(parties, why)| format!("{} ({why})", joined(parties, ", "))).collect();

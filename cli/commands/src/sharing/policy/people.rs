@@ -65,7 +65,7 @@ pub(super) async fn show(session: &mut Session<'_>, as_document: bool) -> Result
         let mut page = Page::new(style);
         page.heading(&format!("Clearances, version {}", view.version));
         page.field("applied", time_argument::local(view.apply_time));
-        page.field("author", view.author.to_string());
+        page.field("author", crate::connection::wire::person(&view.author));
         page.field("approver", view.approver.to_string());
         let mut text = page.finish();
         let row = |name: &str, tier: Tier, compartments: &BTreeSet<Compartment>| {

@@ -87,7 +87,7 @@ fn show(session: &mut Session<'_>, found: &PinnedKeys) -> Result<(), Failure> {
             if found.pins.enforced { "on: only these keys" } else { "off: any certificate of your authority" };
         page.field("pinning", pinning);
         page.fields("applied", found.apply_time.map(|at| time_argument::local(Some(at))));
-        page.fields("author", found.author.iter().map(ToString::to_string));
+        page.fields("author", found.author.iter().map(crate::connection::wire::person));
         page.fields("approver", found.approver.iter().map(ToString::to_string));
         page.fields("imports only", &found.pins.imports_only);
         page.fields("read only", &found.pins.read_only);

@@ -33,7 +33,7 @@ pub(super) async fn test(
     session.output.show(&view, |style| {
         let rows = view.cases.iter().map(|case| {
             let result = if case.passed { "ok" } else { "FAILED" };
-            let found = case.found.map_or("not in the roster", AccessLevel::as_str);
+            let found = case.found.map_or("not in the member list", AccessLevel::as_str);
             vec![
                 result.to_owned(),
                 case.name.clone(),
@@ -82,7 +82,7 @@ pub(super) async fn explain(session: &mut Session<'_>, record: RecordId, party: 
 fn next_step(record: RecordId, obstacle: &Obstacle) -> Option<String> {
     match obstacle {
         Obstacle::NotOriginator { .. } => {
-            Some(format!("an operator runs  comity release request {record} --to PARTY --purpose TEXT"))
+            Some(format!("a desk officer runs  comity release request {record} --to PARTY --purpose TEXT"))
         }
         Obstacle::NotShared { party }
         | Obstacle::BeforeExpulsion { party }
@@ -91,7 +91,7 @@ fn next_step(record: RecordId, obstacle: &Obstacle) -> Option<String> {
         | Obstacle::ShareExpired { party, .. } => {
             // Other records are sent by the command that makes them.
             matches!(record.kind(), RecordKind::Proposal | RecordKind::Incident | RecordKind::Evidence)
-                .then(|| format!("an operator runs  comity {} share {record} --with {party}", record.kind()))
+                .then(|| format!("a desk officer runs  comity {} share {record} --with {party}", record.kind()))
         }
         Obstacle::DocumentVersion { party, .. } => {
             Some(format!("ask {party} to upgrade its node; comity node status shows each partner's document version"))
@@ -195,7 +195,7 @@ mod tests {
         let [evidence, opinion] = ["FR-E-8K3M9QXT2V4N6R7W", "FR-O-8K3M9QXT2V4N6R7W"].map(|id| id.parse().unwrap());
         assert_eq!(
             next_step(evidence, &Obstacle::NotShared { party }).as_deref(),
-            Some("an operator runs  comity evidence share FR-E-8K3M9QXT2V4N6R7W --with DE")
+            Some("a desk officer runs  comity evidence share FR-E-8K3M9QXT2V4N6R7W --with DE")
         );
         assert_eq!(next_step(opinion, &Obstacle::NotShared { party }), None);
         let too_old =

@@ -26,7 +26,7 @@ struct Situation {
 const SITUATIONS: [Situation; 8] = [
     Situation {
         situation: AfterRestore::LostVersion,
-        heading: "A partner has a version that this store has lost",
+        heading: "A partner has a version that this database has lost",
         parties: "HELD BY",
         advice: "That may be its last copy, so first ask the partner for its text, marking and terms: a stricter \
                  marking deletes it, as does a new share. Then save the record with edit, and share it again.",
@@ -48,7 +48,7 @@ const SITUATIONS: [Situation; 8] = [
         situation: AfterRestore::LostShare,
         heading: "Shared after the backup",
         parties: "WITH",
-        advice: "The partner had this copy at the restore, but the store has lost the share or its later end. \
+        advice: "The partner had this copy at the restore, but the database has lost the share or its later end. \
                  Share or grant the record again on these terms, or take it back (comity recall take-back).",
     },
     Situation {
@@ -171,8 +171,8 @@ async fn note_unknown_holdings(session: &mut Session<'_>) -> Result<(), Failure>
 }
 
 pub(super) async fn recall_all(session: &mut Session<'_>, reason: String, yes: bool) -> Result<Approval, Failure> {
-    let what = "everything that partners hold and this node's store has lost will be recalled from them, which cannot be undone: \
-                nobody has it then";
+    let what = "everything that partners hold and this node's database has lost will be recalled from them, which \
+        cannot be undone: nobody has it then";
     note_unknown_holdings(session).await?;
     session.confirm(what, "lost", yes)?;
     let node = session.node().await?;

@@ -55,7 +55,9 @@ pub(super) async fn list(session: &mut Session<'_>, party: MemberId, limit: Limi
     left_out.tell(session.output);
     session.output.note("records above your clearance are not listed");
     if held.records.iter().any(|it| it.holder.can_read()) {
-        session.output.note(&format!("an operator can take them back:  comity recall take-back --all --from {party}"));
+        session
+            .output
+            .note(&format!("a desk officer can take them back:  comity recall take-back --all --from {party}"));
     }
     if held.may_be_incomplete {
         session.output.note(&format!("warning: {MAY_BE_INCOMPLETE}"));
@@ -64,7 +66,7 @@ pub(super) async fn list(session: &mut Session<'_>, party: MemberId, limit: Limi
 }
 
 fn version_of(holder: &Holder) -> String {
-    let lost = if holder.is_lost_version { " (lost by this store)" } else { "" };
+    let lost = if holder.is_lost_version { " (lost by this database)" } else { "" };
     format!("{:.8}{lost}", holder.version.to_string())
 }
 

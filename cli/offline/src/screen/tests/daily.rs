@@ -149,8 +149,8 @@ async fn a_report_has_the_hash_of_its_receipt_keeps_text_as_text_and_tells_of_an
     for words in [
         &hash,
         &hex::encode(comity_core::sha256(customers.as_bytes())),
-        "It is proven as the list of",
-        "at position",
+        "It is verified as the list of",
+        "at version",
         "is more than 7 days old",
         "1 name, and 1 former entry",
         "CW-",

@@ -78,7 +78,7 @@ async fn a_starting_point_counts_beside_the_genesis_and_not_in_the_folder() {
     let start = StartingPoint::new(&history.federation.genesis, digest(&history));
     fs::write(home.path().join("genesis.json.start"), comity_core::values::canonical::to_vec(&start)).unwrap();
     for (exit, said) in [screen(&home, ONE, "--allow-older").await, list(&home, "verify ~/list --allow-older").await] {
-        assert!(exit == Exit::VerificationFailed && said.err().contains("ends before the starting"), "{}", said.err());
+        assert!(exit == Exit::VerificationFailed && said.err().contains("ends before the trusted"), "{}", said.err());
     }
     // Once today's list is verified, the earlier one is known to be a part of it.
     mirror(&home, &history);
@@ -96,7 +96,7 @@ async fn a_starting_point_counts_beside_the_genesis_and_not_in_the_folder() {
     let (mut output, said) = Output::captured();
     crate::run(inside, &mut output).await;
     assert!(said.err().contains("is ignored") && said.err().contains("founders alone"), "{}", said.err());
-    assert!(list(&home, "verify ~/list/proof.json").await.1.out().contains("3 voters at the starting point"));
+    assert!(list(&home, "verify ~/list/proof.json").await.1.out().contains("3 voters at the trusted checkpoint"));
     fs::write(home.path().join("genesis.json.start"), "14").unwrap();
     assert_eq!(list(&home, "verify ~/list/proof.json").await.0, Exit::Error);
 }
@@ -106,7 +106,7 @@ async fn a_newer_edition_is_screened_by_its_proof() {
     let home = published();
     fs::write(home.path().join("list/index.json"), r#"{"edition": 99, "new": true}"#).unwrap();
     let (exit, said) = screen(&home, CUSTOMERS, "").await;
-    assert!(exit == Exit::Hit && said.err().contains("edition 99"), "{}", said.err());
+    assert!(exit == Exit::Hit && said.err().contains("format 99"), "{}", said.err());
     assert_eq!(list(&home, "verify ~/list").await.0, Exit::VerificationFailed);
     let proof = home.path().join("list/proof.json");
     fs::write(&proof, fs::read_to_string(&proof).unwrap().replace("DRAVENNE", "DRAVENNA")).unwrap();

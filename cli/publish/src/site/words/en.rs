@@ -40,7 +40,7 @@ pub(super) const WORDS: Words = Words {
     search_approximately: "Matches only approximately",
     search_query: "Searched for",
     search_time: "Searched at, by this device’s clock",
-    search_position: "Position of the list",
+    search_position: "Version of the list",
     search_print: "Print this search",
     members: "Members",
     by_state: "Entries with a measure in force, by state",
@@ -162,7 +162,7 @@ pub(super) const WORDS: Words = Words {
     annulled_on: "Annulled on",
     annulled: "Annulled: do not rely on this entry any more",
     annulled_note: "Its text is erased from this list. Whoever holds an older copy should delete it there, too, and look again at what was decided because of it.",
-    withheld: "Withheld, not yet agreed: do not rely on this entry any more",
+    withheld: "Withheld, not yet confirmed: do not rely on this entry any more",
     withheld_note: "The members have decided to annul it, and its text is erased from this list. Too few of their systems are working to confirm that decision. Their signed decisions are in the proof of the list.",
     merged: "Merged into another entry",
     from_merged: "From a merged entry",
@@ -199,12 +199,13 @@ pub(super) const WORDS: Words = Words {
 
     position_note: "Every page of this site shows the list as it was after its last change. Each member’s node works the list out and signs it for itself. The list counts once enough of them have: their signatures are in proof.json.",
     list_time: "Last change of the list",
-    publications: "Publications so far",
+    publications: "Decisions published so far",
     root: "Fingerprint of the list",
     signed_by: "Members whose nodes sign it",
     signers_needed: "Signatures that it needs",
     who_signed: "Who signed this copy",
-    who_signed_note: "Each member publishes the signatures that its own node has collected. This command checks those of this copy, and says who cosigned it, and when:",
+    who_signed_note: "Each member publishes the signatures that its own node has collected. This command checks those \
+        of this copy, and says who countersigned it, and when:",
     federation: "Fingerprint of genesis.json",
     entries_listed: "Entries on the list",
     entries_left: "Entries no longer listed",
@@ -221,14 +222,18 @@ pub(super) const WORDS: Words = Words {
     command_line_note: "The names that contain a word, and every passport number:",
     python_note: "The name and number of each entry:",
     since: "What changed since a date",
-    since_note: "The command below names every decision on an entry since the date in it, removals from the list included. Programs that hold an older list need less: index.json names files delta-1.json, delta-2.json and so on, each with the position at which it begins and ends. Apply those after the position that you hold. Each line adds (ADD), replaces (MOD) or deletes (DEL) one entry. The page Changes tells the same to people.",
+    since_note: "The command below names every decision on an entry since the date in it, removals from the list \
+        included. Programs that hold an older list need less: index.json names files delta-1.json, delta-2.json and \
+        so on, each with the version of the list at which it begins and ends. Apply those after the version that you \
+        hold. Each line adds (ADD), replaces (MOD) or deletes (DEL) one entry. The page Changes tells the same \
+        to people.",
     stable: "Links that last",
     stable_note: "An entry’s number is never given to another. Its page keeps its address, even after it is delisted:",
 
     check_note: "You need not trust whoever runs this site. The members signed the list, and their signatures are in \
-        proof.json. You need two more things: the genesis file of the federation, and the digest of a member’s own \
-        copy of the list. Without the digest, a few founding members could forge a list for you. Ask a member state \
-        for both, and take neither from here.",
+        proof.json. You need two more things: the founding file of the coalition (genesis.json), and the digest of a \
+        member’s own copy of the list. Without the digest, a few founding members could forge a list for you. Ask a \
+        member state for both, and take neither from here.",
     with_checker: "In your browser",
     with_checker_steps: &[
         "Ask a member state for the checker, comity-checker.html, and for genesis.json and genesis.json.start. The checker is one file, and needs no installation.",
@@ -241,7 +246,9 @@ pub(super) const WORDS: Words = Words {
         "Ask it for its digest, too, as the file genesis.json.start. Keep that beside genesis.json, where the \
             command finds it. If you get the digest as text, add it to the command with the option --compared.",
         "Copy the whole folder of this site to your machine, under the name list. Or download proof.json alone, name it in place of ./list, and leave out the last option: that proves the entries, but no other file or page.",
-        "Run the command below. “PROVEN” means that the members agreed on this list, and that every file and page here says what they agreed on. If it says that the pages are not proven, do not rely on them: ask a member state for the version of comity that published them, or for a newer copy.",
+        "Run the command below. “PROVEN” means that the members agreed on this list, and that every file and page \
+         here says what they agreed on. If it says that the pages are not verified, do not rely on them: ask a member \
+         state for the version of comity that published them, or for a newer copy.",
     ],
     without_comity: "Without comity",
     without_comity_steps: &[
@@ -405,7 +412,7 @@ const FILES: &[(&str, &str)] = &[
     ("names.txt", "Every name, one a line"),
     ("en/changes.atom", "The last hundred changes, in words and with links to the entries"),
     ("feed.atom", "The last hundred changes, for feed readers"),
-    ("index.json", "The position, and each file with its size and SHA-256; names the deltas"),
+    ("index.json", "The version of the list, and each file with its size and SHA-256; names the deltas"),
     ("proof.json", "The members’ signatures: what everything else follows from"),
     ("contacts.json", "Where the public writes to each member"),
     ("pages.sha256", "The SHA-256 of each page of this site"),

@@ -40,7 +40,7 @@ pub(super) const WORDS: Words = Words {
     search_approximately: "Ne correspond qu’approximativement à",
     search_query: "Recherche effectuée",
     search_time: "Date de la recherche, selon cet appareil",
-    search_position: "Position de la liste",
+    search_position: "Version de la liste",
     search_print: "Imprimer cette recherche",
     members: "Membres",
     by_state: "Inscriptions visées par une mesure en vigueur, par État",
@@ -202,12 +202,13 @@ pub(super) const WORDS: Words = Words {
 
     position_note: "Chaque page de ce site montre la liste telle qu’elle était après sa dernière modification. Le nœud de chaque membre établit la liste et la signe lui-même. Elle vaut dès qu’un nombre suffisant d’entre eux l’ont signée : leurs signatures se trouvent dans proof.json.",
     list_time: "Dernière modification de la liste",
-    publications: "Publications à ce jour",
+    publications: "Décisions publiées à ce jour",
     root: "Empreinte de la liste",
     signed_by: "Membres dont les nœuds la signent",
     signers_needed: "Signatures nécessaires",
     who_signed: "Qui a signé cette copie",
-    who_signed_note: "Chaque membre publie les signatures recueillies par son propre nœud. Cette commande vérifie celles de cette copie et dit qui l’a cosignée, et quand :",
+    who_signed_note: "Chaque membre publie les signatures recueillies par son propre nœud. Cette commande vérifie \
+        celles de cette copie et dit qui l’a contresignée, et quand :",
     federation: "Empreinte de genesis.json",
     entries_listed: "Inscriptions sur la liste",
     entries_left: "Inscriptions ne figurant plus sur la liste",
@@ -224,14 +225,20 @@ pub(super) const WORDS: Words = Words {
     command_line_note: "Les noms qui contiennent un mot, et tous les numéros de passeport :",
     python_note: "Le nom et le numéro de chaque inscription :",
     since: "Ce qui a changé depuis une date",
-    since_note: "La commande ci-dessous énumère toutes les décisions prises sur des inscriptions depuis la date indiquée, y compris les retraits de la liste. Aux programmes qui détiennent une liste plus ancienne, il en faut moins : index.json nomme les fichiers delta-1.json, delta-2.json, etc., chacun avec la position où il commence et celle où il finit. Appliquez ceux qui suivent la position que vous détenez. Chaque ligne ajoute (ADD), remplace (MOD) ou supprime (DEL) une inscription. La page Modifications dit la même chose aux lecteurs.",
+    since_note: "La commande ci-dessous énumère toutes les décisions prises sur des inscriptions depuis la date \
+        indiquée, y compris les retraits de la liste. Aux programmes qui détiennent une liste plus ancienne, il en \
+        faut moins : index.json nomme les fichiers delta-1.json, delta-2.json, etc., chacun avec la version de la \
+        liste où il commence et celle où il finit. Appliquez ceux qui suivent la version que vous détenez. Chaque \
+        ligne ajoute (ADD), remplace (MOD) ou supprime (DEL) une inscription. La page Modifications dit la même chose \
+        aux lecteurs.",
     stable: "Des liens durables",
     stable_note: "Le numéro d’une inscription n’est jamais attribué à une autre. Sa page garde son adresse, même après le retrait de la liste :",
 
     check_note: "Il n’est pas nécessaire de faire confiance à qui exploite ce site. Les membres ont signé la liste, \
-        et leurs signatures se trouvent dans proof.json. Il vous faut encore le fichier genesis de la fédération, et \
-        l’empreinte (digest) de la liste que détient un membre. Sans cette empreinte, quelques membres fondateurs \
-        pourraient vous présenter une fausse liste. Demandez les deux à un État membre, ne les prenez pas ici.",
+        et leurs signatures se trouvent dans proof.json. Il vous faut encore le fichier fondateur de la coalition \
+        (genesis.json), et l’empreinte (digest) de la liste que détient un membre. Sans cette empreinte, quelques \
+        membres fondateurs pourraient vous présenter une fausse liste. Demandez les deux à un État membre, ne les \
+        prenez pas ici.",
     with_checker: "Dans votre navigateur",
     with_checker_steps: &[
         "Demandez à un État membre le vérificateur, comity-checker.html, ainsi que genesis.json et genesis.json.start. Le vérificateur est un seul fichier, qui ne demande aucune installation.",
@@ -409,7 +416,7 @@ const FILES: &[(&str, &str)] = &[
     ("names.txt", "Tous les noms, un par ligne"),
     ("fr/changes.atom", "Les cent dernières modifications, en toutes lettres et avec des liens vers les inscriptions"),
     ("feed.atom", "Les cent dernières modifications, pour les lecteurs de flux"),
-    ("index.json", "La position, et chaque fichier avec sa taille et son SHA-256 ; nomme les deltas"),
+    ("index.json", "La version de la liste, et chaque fichier avec sa taille et son SHA-256 ; nomme les deltas"),
     ("proof.json", "Les signatures des membres : tout le reste en découle"),
     ("contacts.json", "L’adresse de chaque État membre pour le public"),
     ("pages.sha256", "Le SHA-256 de chaque page de ce site"),

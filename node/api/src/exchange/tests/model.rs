@@ -1,4 +1,4 @@
-//! What `docs/records.md`, `docs/policies.md` and `docs/recovery/declare-loss.md` say. It uses no code of the node.
+//! What `docs/explanation/sharing.md`, `docs/reference/policies.md` and `docs/explanation/restore.md` say. It uses no code of the node.
 //!
 //! Where the manual leaves two results open, the model allows both and follows the node.
 

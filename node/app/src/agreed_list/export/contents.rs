@@ -83,7 +83,8 @@ impl AgreedList {
                 _ = by_majority.changed() => {}
                 () = tokio::time::sleep_until(deadline) => {
                     return Err(AppError::NoQuorum(
-                        "an entry was annulled, and too few nodes have cosigned that to prove it: more than half are needed".into(),
+                        "an entry was annulled, and too few nodes have countersigned that to prove it: more than half \
+                         are needed".into(),
                     ));
                 }
             }

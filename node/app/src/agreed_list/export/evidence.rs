@@ -17,7 +17,7 @@ impl AgreedList {
     pub(crate) async fn publication_without_text(&self, leaf: u64) -> Result<ExportedPublication, AppError> {
         let found = self.consensus.read(|list| Some((text(list.publication(leaf)?), list.evidence(leaf)?)));
         let (leaf, Evidence { commands, .. }) =
-            found.ok_or_else(|| missing("publication", format!("leaf {leaf} has none")))?;
+            found.ok_or_else(|| missing("publication", format!("log entry {leaf} has none")))?;
         let mut evidence = Vec::with_capacity(commands.len());
         for (command, hash) in commands {
             evidence.push(self.published(command, hash).await?);
@@ -28,11 +28,11 @@ impl AgreedList {
     /// A command as it is published: only with its member's signature, so that people's keys do not become public.
     async fn published(&self, leaf: u64, hash: Hex32) -> Result<String, AppError> {
         let envelope = self.consensus.envelope(leaf).await.map_err(unreadable)?;
-        let envelope = envelope.ok_or_else(|| missing("command", format!("leaf {leaf} is missing")))?;
+        let envelope = envelope.ok_or_else(|| missing("command", format!("log entry {leaf} is missing")))?;
         let envelope = Envelope::from_bytes(&envelope).map_err(|e| missing("command", e.to_string()))?;
         let published = envelope.published_as(hash);
         let published =
-            published.ok_or_else(|| missing("command", format!("leaf {leaf} is not what was published")))?;
+            published.ok_or_else(|| missing("command", format!("log entry {leaf} is not what was published")))?;
         Ok(text(&published.to_bytes()))
     }
 }

@@ -40,7 +40,7 @@ impl AgreedList {
             return Ok(());
         }
         if tokio::time::timeout(WAVE_TIMEOUT, self.wave()).await.is_err() {
-            tracing::warn!("list time is behind this node's clock, and too few nodes attested a newer time");
+            tracing::warn!("confirmed time is behind this node's clock, and too few nodes attested a newer time");
             let own = self.consensus.read(|list| list.attested(self.members.member()));
             // Without its own attestation in the list, this node has not asked the others yet.
             if own.is_some_and(|own| is_current(own.time, now)) {

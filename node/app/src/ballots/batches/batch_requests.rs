@@ -301,6 +301,6 @@ fn ensure_first_amendment(amended: &mut BTreeSet<EntryId>, entry: &EntryId) -> R
     }
     Err(AppError::Precondition {
         reason: Reason::AlreadyTabled,
-        problem: format!("another item of this set amends {entry}"),
+        problem: format!("another item of this batch amends {entry}"),
     })
 }

@@ -77,7 +77,7 @@ impl BallotPlanner {
             return Ok(());
         }
         let problem =
-            format!("its replacement {by} is not attached: the set with the new measures must be approved first");
+            format!("its replacement {by} is not attached: the batch with the new measures must be approved first");
         Err(AppError::Precondition { reason: Reason::NotReplaced, problem })
     }
 }

@@ -76,7 +76,8 @@ impl BallotReader {
 
     /// The bytes from which a ballot's id is computed.
     pub(crate) async fn tabled(&self, ballot: &Ballot) -> Result<TabledBytes, AppError> {
-        let missing = || InternalError::Corrupt { what: "command log", problem: format!("no leaf {}", ballot.leaf) };
+        let missing =
+            || InternalError::Corrupt { what: "command log", problem: format!("no log entry {}", ballot.leaf) };
         let envelope = match self.consensus.envelope(ballot.leaf).await {
             Err(error) if MissingSegment::of(&error).is_some() => {
                 let problem = "this node is still fetching the command that tabled this ballot: try again later".into();

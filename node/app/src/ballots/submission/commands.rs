@@ -232,8 +232,8 @@ impl BallotSubmitter {
             Some(expected) if expected != held => Err(AppError::Precondition {
                 reason: Reason::KeyNotHere,
                 problem: format!(
-                    "this node holds decision key {held}, the roster names {expected}: an administrator puts its file beside \
-                     that of keys.decision, and the node loads it"
+                    "this node holds decision key {held}, the member list names {expected}: an administrator puts its \
+                     file beside that of keys.decision, and the node loads it"
                 ),
             }),
             _ => self.members.keys().decision.probe().await.map_err(|why| token_is_gone(&why)),

@@ -91,7 +91,7 @@ impl BallotSubmitter {
     fn ensure_own(&self, command: &Command) -> Result<(), AppError> {
         if command.federation() != self.members.genesis.federation() {
             let (found, expected) = (command.federation(), self.members.genesis.federation());
-            let problem = format!("is for federation {found}; this is {expected}");
+            let problem = format!("is for coalition {found}; this is {expected}");
             return Err(Violations::one("command.payload.federation", FieldProblem::invalid(problem)).into());
         }
         if command.member() != self.members.member() {

@@ -63,7 +63,7 @@ impl RecordCautions {
                 {
                     let problem = format!(
                         "after this was requested, {party} reported that it has {record} on other terms than the \
-                         restored store knew: to replace those, request it again"
+                         restored database knew: to replace those, request it again"
                     );
                     return Err(AppError::Conflict { reason: Reason::DecidedSince, problem });
                 }

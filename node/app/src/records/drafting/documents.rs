@@ -53,7 +53,10 @@ impl RecordEditor {
         }
         if counts_as > marking.tier {
             let wording = marking.national.as_deref().unwrap_or_default();
-            let problem = format!("`{wording}` means {counts_as}, which is above {}: raise the tier", marking.tier);
+            let problem = format!(
+                "`{wording}` means {counts_as}, which is above {}: raise the classification level",
+                marking.tier
+            );
             violations.push("marking.national", FieldProblem::TierTooLow { tier: counts_as }.explained(problem));
         }
         if let Some(lacking) = self.policies.clearance(author).lacks(counts_as, marking) {

@@ -132,8 +132,8 @@ impl RecordReader {
     pub(crate) async fn nobody_to_recall_from(&self, row: &StoredRecord) -> Result<AppError, AppError> {
         let problem = match self.may_have_more_holders(row.created).await? {
             true => format!(
-                "this node knows of no release of {}, but its store has had a loss: withdraw it, and take it back from \
-                 each suspended or expelled party that may have it",
+                "this node knows of no release of {}, but its database has had a loss: withdraw it, and take \
+                 it back from each suspended or expelled party that may have it",
                 row.id
             ),
             false => format!("{} was never released to anybody: withdraw it instead", row.id),

@@ -100,7 +100,7 @@ async fn a_wrong_answer_changes_no_file() {
         ("-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n".to_owned(), "not readable X.509"),
         (due.authority.issue(Role::Node, "node-1", now(), days(30)).unwrap().chain_pem, "for another key"),
         (certify(&other, now()), "node/node-2, and this node is"),
-        (authority().certify(&own, &[], &key, now(), days(30)).unwrap(), "no authority that the roster names"),
+        (authority().certify(&own, &[], &key, now(), days(30)).unwrap(), "no authority that the member list names"),
         (certify(&own, days_ago(40)), "expired at"),
         (certify(&own, days_ago(-1)), "not valid before"),
         (certify(&own, days_ago(20)), "an old certificate"),

@@ -79,7 +79,8 @@ impl Rules<'_> {
             }
         }
         Ok(format!(
-            "# From `comity-node firewall --nftables`. Make it again when the roster or a partner's address has changed.\n\
+            "# From `comity-node firewall --nftables`. Make it again when the member list or a partner's address \
+             has changed.\n\
              table inet comity\n\
              delete table inet comity\n\
              table inet comity {{\n  chain input {{\n    type filter hook input priority filter; policy accept;\n\

@@ -61,15 +61,15 @@ struct Scrape(Registry);
 pub(super) fn text(node: &Node, backups: Option<Backups>) -> String {
     let mut scrape = Scrape(Registry::with_prefix("comity"));
     let build = vec![("version", env!("CARGO_PKG_VERSION").to_owned()), ("member", node.members.member().to_string())];
-    scrape.family("build_info", "The node's version and member", [(build, 1.0)]);
+    scrape.family("build_info", "Always 1, with the labels `version` and `member`", [(build, 1.0)]);
     scrape.health(node);
     scrape.partners(node);
     scrape.expiries(node);
     scrape.disks(node);
     if let Some(Backups { last, age_max_s }) = backups {
         let last = last.map_or(0.0, |at| at.as_seconds() as f64);
-        scrape.gauge("backup_last_timestamp_seconds", "When the newest backup was made, or 0", last);
-        scrape.gauge("backup_max_age_seconds", "The age at which it is too old", age_max_s);
+        scrape.gauge("backup_last_timestamp_seconds", "When the newest backup was made, or 0 if there is none", last);
+        scrape.gauge("backup_max_age_seconds", "The age at which the newest backup is too old", age_max_s);
     }
     let mut text = String::new();
     // Writing to a string cannot fail.
@@ -101,26 +101,34 @@ impl Scrape {
         );
         let witnesses = node.access_log.witnesses().into_keys();
         let working = witnesses.filter(|member| node.rollback_check.witness_health(*member).problem.is_none()).count();
-        self.gauge("access_log_witnesses_working", "Witnesses whose last request did not fail", working as f64);
+        self.gauge(
+            "access_log_witnesses_working",
+            "Members that answered the last request to countersign the access log",
+            working as f64,
+        );
         self.gauge(
             "access_log_witnesses_needed",
-            "Witnesses that must cosign",
+            "Members that must countersign the access log",
             node.access_log.witnesses_needed() as f64,
         );
         self.gauge("clock_correct", "1 if the clock agrees with most others", health.clock);
         if let Some(quorum) = node.monitor.quorum() {
             self.gauge("list_leader_known", "1 if the node takes part in consensus and knows a leader", health.list);
-            self.gauge("list_agreed", "1 if enough nodes cosign the list", health.agreed);
+            self.gauge("list_agreed", "1 if enough nodes countersign the list", health.agreed);
             self.gauge("quorum_nodes", "Nodes of voting members", quorum.nodes as f64);
-            self.gauge("quorum_reachable_nodes", "Those that answer, with this one", quorum.reachable as f64);
+            self.gauge(
+                "quorum_reachable_nodes",
+                "Nodes of voting members that answer, including this one",
+                quorum.reachable as f64,
+            );
             self.gauge(
                 "quorum_needed_to_decide_nodes",
-                "Those needed to table and vote",
+                "Nodes that are needed to table and vote",
                 quorum.needed_to_decide() as f64,
             );
             self.gauge(
                 "quorum_needed_to_agree_nodes",
-                "Those needed to cosign the list",
+                "Nodes that are needed to confirm the list for publication",
                 quorum.needed_to_agree() as f64,
             );
         }
@@ -128,7 +136,7 @@ impl Scrape {
         let is_given = |code: &str| f64::from(warnings.iter().any(|warning| warning.code() == code));
         self.family(
             "warning",
-            "1 while the node gives this warning",
+            "1 while the node gives the warning in the label `code`",
             WARNINGS.map(|code| (label("code", code), is_given(code))),
         );
     }
@@ -138,11 +146,19 @@ impl Scrape {
         let all: Vec<_> =
             partners.map(|row| (label("partner", row.member), node.monitor.partner_connection(row.member))).collect();
         let reachable = all.iter().filter_map(|(partner, it)| Some((partner.clone(), f64::from(it.last?.is_ok()))));
-        self.family("partner_reachable", "1 if its node answered the last short call", reachable);
+        self.family("partner_reachable", "1 if the node of the `partner` answered the last check", reachable);
         let round_trips = all.iter().filter_map(|(partner, it)| Some((partner.clone(), it.round_trip?.as_secs_f64())));
-        self.family("partner_round_trip_seconds", "The shortest of the last three round trips", round_trips);
+        self.family(
+            "partner_round_trip_seconds",
+            "The shortest of the last three round trips to the `partner`",
+            round_trips,
+        );
         let clocks = all.iter().filter_map(|(partner, it)| Some((partner.clone(), it.clock_ahead_s? as f64)));
-        self.family("partner_clock_ahead_seconds", "How far its clock is ahead of this node's", clocks);
+        self.family(
+            "partner_clock_ahead_seconds",
+            "How far the clock of the `partner` is ahead of this node's",
+            clocks,
+        );
     }
 
     fn expiries(&mut self, node: &Node) {
@@ -162,10 +178,14 @@ impl Scrape {
                 None => own.push((labels, at)),
             }
         }
-        self.family("certificate_expiry_timestamp_seconds", "When a certificate of this node expires", own);
+        self.family(
+            "certificate_expiry_timestamp_seconds",
+            "When this node's certificate expires, by `kind`: node, dns, console or authority",
+            own,
+        );
         self.family(
             "partner_certificate_expiry_timestamp_seconds",
-            "When a certificate of a partner expires",
+            "When a certificate of the `partner` expires, by `kind`",
             partners,
         );
     }
@@ -175,7 +195,11 @@ impl Scrape {
             let rounded = disk.free_bytes? / DISK_STEP_BYTES * DISK_STEP_BYTES;
             Some((label("path", disk.path?), rounded as f64))
         });
-        self.family("disk_free_bytes", "Free space on a disk with the node's data, rounded down to 256 MiB", free);
+        self.family(
+            "disk_free_bytes",
+            "Free space on the disk of the `path`, measured every five minutes and rounded down to 256 MiB",
+            free,
+        );
     }
 }
 

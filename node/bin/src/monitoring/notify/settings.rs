@@ -255,6 +255,9 @@ mod tests {
     fn the_uncommented_sample_is_valid() {
         let sample = std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../../deploy/node.toml")).unwrap();
         let lines = sample.lines().skip_while(|line| *line != "# [notify]").skip(1).take_while(|line| !line.is_empty());
+        // The sample has both `sendmail` and `command`, of which a node takes one.
+        let lines =
+            lines.filter(|line| (line.contains(" = ") || line.ends_with(']')) && !line.starts_with("# command"));
         let text: Vec<String> =
             lines.map(|line| line.trim_start_matches("# ").replace("notify.people", "people")).collect();
         let notify = checked(&text.join("\n")).unwrap();

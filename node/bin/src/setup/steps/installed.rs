@@ -31,7 +31,7 @@ pub(super) fn read(layout: &Layout, options: &Options) -> Result<Option<Config>,
         let given = given.to_ascii_lowercase().replace(|c: char| !c.is_alphanumeric(), "");
         let found = federation(layout, &config)?.to_string();
         if !found.starts_with(&given) {
-            return Err(SetupError::Differs { path, setting: "the federation", found, given });
+            return Err(SetupError::Differs { path, setting: "the coalition", found, given });
         }
     }
     Ok(Some(config))
@@ -54,7 +54,7 @@ pub(super) fn retire(
     if found != given {
         return Err(SetupError::Differs {
             path,
-            setting: "the federation",
+            setting: "the coalition",
             found: found.to_string(),
             given: given.to_string(),
         });

@@ -88,7 +88,10 @@ pub(super) fn ensure_same_settings(path: &Path, config: &Config, options: &Optio
         return Err(SetupError::OtherSetting { path: path.to_owned(), setting: "tls.certificate" });
     }
     if !has_same_console(config, options)? {
-        return Err(SetupError::OtherSetting { path: path.to_owned(), setting: "[console] (docs/console-server.md)" });
+        return Err(SetupError::OtherSetting {
+            path: path.to_owned(),
+            setting: "[console] (docs/how-to/serve-console.md)",
+        });
     }
     let file = |path: &Path| path.canonicalize().unwrap_or_else(|_| path.to_owned()).display().to_string();
     let (store, health) = (&config.store, config.health.as_ref().map(|health| health.listen.clone()));

@@ -31,11 +31,12 @@ texts! { struct Words {
     to_do: "Carried out if you approve", "Exécutés si vous approuvez";
     progress: "Items with a result", "Éléments ayant un résultat";
     read: "Read every text", "Lire tous les textes";
-    read_and_strike: "Read the texts and strike out items", "Lire les textes et écarter des éléments";
+    read_and_strike: "Read the texts and exclude items", "Lire les textes et écarter des éléments";
     read_on: "Continue with the items that you have not opened", "Continuer avec les éléments que vous n’avez pas ouverts";
     reload: "Check progress", "Actualiser l’avancement";
     not_opened: "Items that you have not opened here: {}. Your approval covers them too.", "Éléments que vous n’avez pas ouverts ici : {}. Votre approbation les couvre également.";
-    struck: "Items you have struck out, which will not be carried out", "Éléments que vous avez écartés, et qui ne seront pas exécutés";
+    struck: "Items you have excluded, which will not be carried out", "Éléments que vous avez écartés, et qui ne \
+        seront pas exécutés";
     results: "Result of each item, starting with those not done", "Le résultat de chaque élément, d’abord ceux qui n’ont pas été exécutés";
     item: "Item", "Élément";
     result: "Result", "Résultat";

@@ -12,8 +12,11 @@ use crate::messages::problem::Problem;
 use crate::server::request_context::RequestContext;
 
 texts! { struct Words {
-    other_strikes: "The items struck out differ from those that this page showed. Nothing was done: read it again below.", "Les éléments écartés ne sont pas ceux que cette page affichait. Rien n’a été exécuté : relisez ci-dessous.";
-    all_struck: "You have struck out every item. Refuse the request instead, and give a reason.", "Vous avez écarté tous les éléments. Refusez plutôt la demande, en indiquant le motif.";
+    other_strikes: "The excluded items differ from those that this page showed. Nothing was done: read it again \
+        below.", "Les éléments écartés ne sont pas ceux que cette page affichait. Rien n’a été exécuté : relisez \
+        ci-dessous.";
+    all_struck: "You have excluded every item. Refuse the request instead, and give a reason.", "Vous avez écarté \
+        tous les éléments. Refusez plutôt la demande, en indiquant le motif.";
     changed: "Item {} has changed since you read it. Nothing was signed and nothing was done: read it again.", "L’élément {} a changé depuis que vous l’avez lu. Rien n’a été signé ni exécuté : relisez-le.";
 } }
 

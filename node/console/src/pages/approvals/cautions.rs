@@ -1,5 +1,5 @@
 //! The warnings of an approval, an item of a batch, a ballot or a record, as people read them in the console and from
-//! commands. `docs/warnings.md` is made of them.
+//! commands. `docs/reference/warnings.md` is made of them.
 
 mod sentences;
 mod words;

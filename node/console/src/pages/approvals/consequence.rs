@@ -46,22 +46,31 @@ texts! { struct Words {
         "si vous approuvez, l’émetteur est informé qu’aucune copie ne subsiste dans votre ministère.";
     policy: "if you approve, the new policy for {} applies immediately, including to records that are already shared, even those above your clearance, which are not shown. It can be changed again, but what has been sent may already have been read.", "si vous approuvez, la nouvelle politique pour {} s’applique immédiatement, y compris aux documents déjà partagés, même à ceux que votre habilitation ne permet pas d’afficher. Elle pourra être modifiée, mais ce qui aura été transmis aura peut-être déjà été lu.";
     policies: "if you approve, this text immediately replaces the whole policy for {}, and applies to records that are already shared, even those above your clearance, which are not shown. It can be changed again, but what has been sent may already have been read.", "si vous approuvez, ce texte remplace immédiatement toute la politique pour {}, et s’applique aux documents déjà partagés, même à ceux que votre habilitation ne permet pas d’afficher. Il pourra être modifié, mais ce qui aura été transmis aura peut-être déjà été lu.";
-    set_table: "if you approve, every item that is not struck out is sent immediately to all states, each as its own ballot. A ballot can be withdrawn later, but may already have been read.", "si vous approuvez, chaque élément non écarté est transmis immédiatement à tous les États et fait l’objet d’un scrutin distinct. Il pourra être retiré, mais aura peut-être déjà été lu.";
-    set_vote: "if you approve, your state’s vote is cast immediately on every item that is not struck out. It cannot be changed once a ballot has closed.", "si vous approuvez, le vote de votre État est exprimé immédiatement sur chaque élément non écarté. Il ne pourra plus être modifié une fois le scrutin clos.";
+    set_table: "if you approve, every item that is not excluded is sent immediately to all states, each as its own \
+        ballot. A ballot can be withdrawn later, but may already have been read.", "si vous approuvez, chaque élément \
+        non écarté est transmis immédiatement à tous les États et fait l’objet d’un scrutin distinct. Il pourra être \
+        retiré, mais aura peut-être déjà été lu.";
+    set_vote: "if you approve, your state’s vote is cast immediately on every item that is not excluded. It cannot be \
+        changed once a ballot has closed.", "si vous approuvez, le vote de votre État est exprimé immédiatement sur \
+        chaque élément non écarté. Il ne pourra plus être modifié une fois le scrutin clos.";
     review: "if you approve, the review is published immediately, without its reasons. This cannot be undone.",
         "si vous approuvez, le réexamen est publié immédiatement, sans ses motifs. Cette décision est irrévocable.";
-    set_review: "if you approve, every review that is not struck out is published immediately, without its reasons. \
+    set_review: "if you approve, every review that is not excluded is published immediately, without its reasons. \
         This cannot be undone.",
         "si vous approuvez, chaque réexamen non écarté est publié immédiatement, sans ses motifs. Cette décision est \
         irrévocable.";
-    set_object: "if you approve, your state objects to every delisting that is not struck out. This cannot be undone.",
+    set_object: "if you approve, your state objects to every delisting that is not excluded. This cannot be undone.",
         "si vous approuvez, votre État fait objection à chaque radiation non écartée. Cette décision est irrévocable.";
-    set_withdraw: "if you approve, every ballot that is not struck out is withdrawn immediately, with its proposal if \
+    set_withdraw: "if you approve, every ballot that is not excluded is withdrawn immediately, with its proposal if \
         it has one. This cannot be undone.",
         "si vous approuvez, chaque scrutin non écarté est retiré immédiatement, avec sa proposition s’il en a une. \
             Cette décision est irrévocable.";
-    set_end_measures: "if you approve, the end of every measure that is not struck out is published immediately. This cannot be undone.", "si vous approuvez, la levée de chaque mesure non écartée est publiée immédiatement. Cette décision est irrévocable.";
-    set_measures: "if you approve, every measure that is not struck out is published immediately. It can be ended later, but stays in the public record.", "si vous approuvez, chaque mesure non écartée est publiée immédiatement. Elle pourra être levée, mais restera dans l’historique public.";
+    set_end_measures: "if you approve, the end of every measure that is not excluded is published immediately. This \
+        cannot be undone.", "si vous approuvez, la levée de chaque mesure non écartée est publiée immédiatement. \
+        Cette décision est irrévocable.";
+    set_measures: "if you approve, every measure that is not excluded is published immediately. It can be ended \
+        later, but stays in the public record.", "si vous approuvez, chaque mesure non écartée est publiée \
+        immédiatement. Elle pourra être levée, mais restera dans l’historique public.";
     pins: "if you approve, these keys apply immediately. First have each holder read you their fingerprint: a key \
         that is somebody else’s lets that person act in their name.",
         "si vous approuvez, ces clés s’appliquent immédiatement. Faites d’abord lire son empreinte à chaque \

@@ -43,7 +43,8 @@ texts! { struct Words {
     no_key: "Your ministry requires your personal signature for this, but the console has no signing key for you. Ask your administrator for one, then reopen this page or run:", "Votre ministère exige ici votre signature personnelle, mais la console ne dispose d’aucune clé de signature à votre nom. Demandez-en une à votre administrateur, puis rouvrez cette page ou lancez :";
     sign_elsewhere: "Your ministry requires your personal signature to approve this, and the node cannot sign for you. Open this request on the computer that holds your signing key, with:", "Votre ministère exige votre signature personnelle pour cette approbation, et le nœud ne peut pas signer à votre place. Ouvrez cette demande sur l’ordinateur qui détient votre clé de signature, avec :";
     as_of_now: "Effect under the rules, as things stand. {}", "Effet selon les règles, en l’état actuel. {}";
-    if_none_struck: "Effect under the rules if no item is struck out. {}", "Effet selon les règles si aucun élément n’est écarté. {}";
+    if_none_struck: "Effect under the rules if no item is excluded. {}", "Effet selon les règles si aucun élément \
+        n’est écarté. {}";
     for_each: "The following applies to each ballot. {}", "Ce qui suit vaut pour chaque scrutin. {}";
 } }
 

@@ -18,7 +18,7 @@ texts! { struct Words {
     unconfirmed: "Not confirmed: it may still take effect", "Non confirmé : il peut encore prendre effet";
     done: "Done", "Exécuté";
     not_done: "Not done", "Non exécuté";
-    struck: "Struck out", "Écarté";
+    struck: "Excluded", "Écarté";
     unknown_state: "Unknown to this console", "Inconnu de cette console";
 } }
 

@@ -23,10 +23,12 @@ use crate::server::request_context::RequestContext;
 
 texts! { struct Words {
     position: "Page {} of {}.", "Page {} sur {}.";
-    hint: "Tick an item to strike it out of the batch. To keep your ticks, leave this page using the buttons at the bottom.", "Cochez un élément pour l’écarter : il ne sera pas exécuté. Pour conserver vos choix, quittez cette page par les boutons situés en bas.";
+    hint: "Tick an item to exclude it from the batch. Move on with the buttons at the bottom, because they save which \
+        items you have excluded.", "Cochez un élément pour l’écarter : il ne sera pas exécuté. Pour conserver vos \
+        choix, quittez cette page par les boutons situés en bas.";
     draft: "Title: {}. Drafted by {}.", "Titre : {}. Rédigé par {}.";
     effect: "If you approve it now: {}", "Si vous l’approuvez maintenant : {}";
-    strike: "Strike out this item", "Écarter cet élément";
+    strike: "Exclude this item", "Écarter cet élément";
     pages: "Pages of this batch", "Pages de ce lot";
     next: "Next page", "Page suivante";
     previous: "Previous page", "Page précédente";

@@ -71,7 +71,7 @@ texts! { struct Words {
     hold_extension: "Your state agreed to extend the hold {}.", "Votre État a accepté de prolonger la mise en attente {}.";
     hold_lifted: "Your state lifted its hold.", "Votre État a levé sa mise en attente.";
     objected: "Your state objected.", "Votre État a fait objection.";
-    measure_attached: "Measure {} was attached to {}.", "La mesure {} a été ajoutée à {}.";
+    measure_attached: "The measure was added to {}.", "La mesure a été ajoutée à {}.";
     begins: "It comes into force on {}.", "Son entrée en vigueur est différée (date : {}).";
     over: "It ended on {}.", "Elle a pris fin à cette date : {}.";
     imposes_nothing: "It does not specify any restriction.", "Elle ne précise aucune restriction.";
@@ -91,7 +91,7 @@ texts! { struct Words {
     copy_not_written: "Its copy on the node’s disk was not written: tell your administrator.", "Sa copie sur le disque du nœud n’a pas été écrite : prévenez votre administrateur.";
     policies: "The policy came into force for {}.", "La politique est entrée en vigueur pour {}.";
     copies_not_written: "Not all copies on the node’s disk were written: tell your administrator.", "Les copies sur le disque du nœud n’ont pas toutes été écrites : prévenez votre administrateur.";
-    set: "Done: {}. Not done: {}. Struck out: {}.", "Exécutés : {}. Non exécutés : {}. Écartés : {}.";
+    set: "Done: {}. Not done: {}. Excluded: {}.", "Exécutés : {}. Non exécutés : {}. Écartés : {}.";
     pins_on: "Version {} of the pinned keys came into force. Only those keys are admitted.",
         "La version {} des clés épinglées est entrée en vigueur. Seules ces clés sont admises.";
     pins_off: "Version {} of the pinned keys came into force. Pinning is off.",
@@ -216,13 +216,13 @@ pub(super) fn sentences(language: Language, outcome: &Outcome) -> Vec<String> {
         }
         Outcome::HoldLifted { ballot } => on_ballot(words.hold_lifted.to_owned(), ballot),
         Outcome::Objected { ballot } => on_ballot(words.objected.to_owned(), ballot),
-        Outcome::MeasureAttached { measure, entry, not_in_force } => {
+        Outcome::MeasureAttached { entry, not_in_force, .. } => {
             let but = not_in_force.map(|why| match why {
                 NotInForce::Begins(day) => fill(words.begins, &[&language.date(day)]),
                 NotInForce::Ended(day) => fill(words.over, &[&language.date(day)]),
                 NotInForce::ImposesNothing => words.imposes_nothing.to_owned(),
             });
-            one(words.measure_attached, &[measure.as_str(), &entry.to_string()]).into_iter().chain(but).collect()
+            one(words.measure_attached, &[&entry.to_string()]).into_iter().chain(but).collect()
         }
         Outcome::MeasureEnded { measure, entry } => one(words.measure_ended, &[measure.as_str(), &entry.to_string()]),
         Outcome::MeasureEndsLater { measure, entry, ends } => {

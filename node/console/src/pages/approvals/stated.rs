@@ -12,7 +12,7 @@ use crate::language::texts::texts;
 use crate::layout::parts::Fact;
 
 texts! { struct Words {
-    no_end: "No end: it lasts until somebody takes it back", "Sans échéance : il dure tant que personne ne le reprend";
+    no_end: "somebody takes it back", "retrait de l’accès, sans échéance";
 } }
 
 /// All these texts, and the reasons of the state that proposed the ballot.

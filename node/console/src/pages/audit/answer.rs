@@ -38,7 +38,7 @@ texts! { struct Words {
     left_out: "There are too many results, so {} accesses are not shown. Choose a shorter period.", "Les résultats étant trop nombreux, {} accès ne sont pas affichés. Choisissez une période plus courte.";
     few_titles: "Titles are shown for the first {} records only. Choose a shorter period to see the others.", "Seuls les titres des {} premiers documents sont affichés. Choisissez une période plus courte pour voir les autres.";
     not_of_case: "Those who read its evidence, opinions on it, drafts that were never tabled, or earlier proposals on \
-        its subject are not shown. Ask for each by its number, which an operator finds under “Personal data”.",
+        its subject are not shown. Ask for each by its number, which a desk officer finds under “Personal data”.",
         "Ceux qui ont lu ses preuves, les avis le concernant, des projets jamais déposés ou des propositions \
         antérieures sur le même sujet n’apparaissent pas. Interrogez chaque document par son numéro, qu’un rédacteur \
         trouve sous « Données personnelles ».";

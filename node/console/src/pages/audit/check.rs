@@ -19,10 +19,12 @@ use crate::server::request_context::RequestContext;
 texts! { struct Words {
     title: "Integrity of the access log", "Intégrité du journal des accès";
     intact: "No entry has been changed or removed", "Aucune entrée n’a été modifiée ni supprimée";
-    here: "The log was verified on this computer against its signed checkpoint. Entries: {}.", "Le journal a été vérifié sur cet ordinateur au regard de son point de contrôle signé. Nombre d’entrées : {}.";
+    here: "The console has verified the log against its signed checkpoint. Entries: {}.",
+        "La console a vérifié le journal au regard de son point de contrôle signé. Nombre d’entrées : {}.";
     by_node: "The log was checked by this node against its signed checkpoint. Entries: {}.", "Le journal a été contrôlé par ce nœud au regard de son point de contrôle signé. Nombre d’entrées : {}.";
     independent: "For a check that does not rely on the node, run “comity audit verify” on another computer.", "Pour un contrôle indépendant du nœud, exécutez « comity audit verify » sur un autre ordinateur.";
-    alone: "The log matches its checkpoint, but too few states have cosigned it", "Le journal est conforme à son point de contrôle, mais trop peu d’États l’ont cosigné";
+    alone: "The log matches its checkpoint, but too few states have countersigned it", "Le journal est conforme à son \
+        point de contrôle, mais trop peu d’États l’ont contresigné";
     newer: "The most recent entries are signed only by your ministry’s node.", "Les entrées les plus récentes ne sont signées que par le nœud de votre ministère.";
     archived: "Entries in archive files, of which only the hashes were checked: {}.", "Entrées versées aux archives, dont seules les empreintes ont été contrôlées : {}.";
     lost: "The log matches its checkpoint, but part of it has been declared lost", "Le journal est conforme à son point de contrôle, mais une partie en a été déclarée perdue";
@@ -31,7 +33,8 @@ texts! { struct Words {
     edited: "At least one of entries {} to {} was changed after it was signed.", "Au moins une des entrées {} à {} a été modifiée après sa signature.";
     withheld: "Entries {} to {} are missing.", "Les entrées {} à {} sont manquantes.";
     missing: "Entry {} is missing.", "L’entrée {} est manquante.";
-    rewritten: "The log does not continue the one that other states have cosigned.", "Le journal ne prolonge pas celui que d’autres États ont cosigné.";
+    rewritten: "The log does not continue the one that other states have countersigned.", "Le journal ne prolonge pas \
+        celui que d’autres États ont contresigné.";
     sign_off: "The node names an earlier review that is not in its log.",
         "Le nœud mentionne une revue antérieure qui ne figure pas dans son journal.";
     unreadable: "An entry cannot be read.", "Une entrée est illisible.";

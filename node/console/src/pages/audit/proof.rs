@@ -15,18 +15,27 @@ use crate::server::request_context::RequestContext;
 
 texts! { struct Words {
     proven: "These results have been verified", "Ces résultats ont été vérifiés";
-    proven_sentence: "The first and last entry behind each row were verified on this computer: they are in the log unchanged, and other states have since cosigned it.", "La première et la dernière entrée de chaque ligne ont été vérifiées sur cet ordinateur : elles figurent inchangées dans le journal, que d’autres États ont cosigné depuis.";
+    proven_sentence: "The first and last entry behind each row were verified by the console: they are in the log \
+        unchanged, and other states have since countersigned it.", "La première et la dernière entrée de chaque ligne \
+        ont été vérifiées par la console : elles figurent inchangées dans le journal, que d’autres États ont \
+        contresigné depuis.";
     checked: "These results have been checked by this node", "Ces résultats ont été contrôlés par ce nœud";
-    checked_sentence: "The first and last entry behind each row were checked by this node: they are in the log unchanged, and other states have since cosigned it.", "La première et la dernière entrée de chaque ligne ont été contrôlées par ce nœud : elles figurent inchangées dans le journal, que d’autres États ont cosigné depuis.";
-    alone: "Other states have not yet cosigned all of these entries", "Les autres États n’ont pas encore cosigné toutes ces entrées";
-    alone_sentence: "For now, they are signed only by your ministry’s node. Cosignatures are requested every minute, so reload this page shortly.", "Pour l’instant, elles ne sont signées que par le nœud de votre ministère. Les cosignatures sont demandées chaque minute : actualisez cette page dans un instant.";
-    cosigned: "Other states have cosigned the log", "D’autres États ont cosigné le journal";
+    checked_sentence: "The first and last entry behind each row were checked by this node: they are in the log \
+        unchanged, and other states have since countersigned it.", "La première et la dernière entrée de chaque ligne \
+        ont été contrôlées par ce nœud : elles figurent inchangées dans le journal, que d’autres États ont \
+        contresigné depuis.";
+    alone: "Other states have not yet countersigned all of these entries", "Les autres États n’ont pas encore \
+        contresigné toutes ces entrées";
+    alone_sentence: "For now, they are signed only by your ministry’s node. Countersignatures are requested every \
+        minute, so reload this page shortly.", "Pour l’instant, elles ne sont signées que par le nœud de votre \
+        ministère. Les contresignatures sont demandées chaque minute : actualisez cette page dans un instant.";
+    cosigned: "Other states have countersigned the log", "D’autres États ont contresigné le journal";
     cosigned_sentence: "Any change to an entry would be detected.", "Toute modification d’une entrée serait détectée.";
-    by: "Cosigned by", "Cosigné par";
+    by: "Countersigned by", "Contresigné par";
     nobody: "nobody yet", "personne pour le moment";
     of: "{} of {} other states; {} are needed", "{} des {} autres États ; {} sont nécessaires";
     up_to: "Up to entry", "Jusqu’à l’entrée";
-    when: "Last cosigned", "Dernière cosignature";
+    when: "Last countersigned", "Dernière contresignature";
     other: "an entry of the access log differs from the result of the node’s search", "une entrée du journal des accès n’est pas ce que la recherche du nœud a indiqué";
 } }
 

@@ -88,7 +88,7 @@ texts! { struct Words {
         "le journal consigne que vous avez revu cette période, et le prochain rapport commence à sa fin. Le journal ne \
         conserve que l’empreinte du rapport : enregistrez d’abord le fichier.";
     button: "Sign off this review", "Viser cette revue";
-    not_proven: "This report cannot be signed off, because the log is not proven.",
+    not_proven: "This report cannot be signed off, because the log is not verified.",
         "Ce rapport ne peut pas être visé, car l’intégrité du journal n’est pas établie.";
     gap: "This report cannot be signed off, because the time between the last review and this period is not reviewed.",
         "Ce rapport ne peut pas être visé, car l’intervalle entre la dernière revue et cette période n’est pas revu.";

@@ -33,8 +33,10 @@ texts! { struct Words {
     save: "Save the report", "Enregistrer le relevé";
     never_received: "The log does not know this record: it never reached your ministry.",
         "Le journal ne connaît pas ce document : il n’est jamais parvenu à votre ministère.";
-    too_few: "Too few other states have cosigned your log, so a report would prove nothing. Try again in a minute.",
-        "Trop peu d’autres États ont cosigné votre journal : un relevé ne prouverait rien. Réessayez dans une minute.";
+    too_few: "Too few other states have countersigned your log, so a report would prove nothing. Try again \
+        in a minute.",
+        "Trop peu d’autres États ont contresigné votre journal : un relevé ne prouverait rien. Réessayez dans \
+         une minute.";
     check: "Who read it at partners?", "Qui l’a lu chez les partenaires ?";
     check_lead: "Only a partner’s own log knows who has read its copy. Ask its auditor for a report of readers.",
         "Seul le journal d’un partenaire sait qui a lu sa copie. Demandez un relevé des lecteurs à son auditeur.";
@@ -60,7 +62,7 @@ texts! { struct Words {
     reader: "Reader", "Lecteur";
     who: "Who", "Qui";
     not_named: "not named", "non nommé";
-    saw: "The most that they saw", "Ce qui a été vu de plus complet";
+    saw: "The most that they saw", "Accès le plus étendu";
     exported: "Exported it", "Exportation";
     first: "First day", "Premier jour";
     last: "Last day", "Dernier jour";
@@ -75,8 +77,8 @@ texts! { struct Words {
         "Les jours sont en UTC. Le point de contrôle compte {} entrées, et a pour racine {}";
     lacks_archives: "Readers may be missing: archives of the log were not at its node, and were not read.",
         "Des lecteurs peuvent manquer : des archives du journal étaient absentes de son nœud et n’ont pas été lues.";
-    later: "Readers may be missing: the record has been read since other states last cosigned your log.",
-        "Des lecteurs peuvent manquer : le document a été lu depuis la dernière cosignature de votre journal.";
+    later: "Readers may be missing: the record has been read since other states last countersigned your log.",
+        "Des lecteurs peuvent manquer : le document a été lu depuis la dernière contresignature de votre journal.";
     not_counted: "Not counted", "Non comptés";
     of_entry: "If it was adopted, those who read only its entry on the public list",
         "En cas d’adoption, ceux qui n’ont lu que son inscription sur la liste publique";

@@ -19,7 +19,7 @@ use crate::list::motion::kind_name;
 use crate::server::fields::address;
 
 texts! { struct Words {
-    most: "The most that they saw", "Ce qui a été vu de plus complet";
+    most: "The most that they saw", "Accès le plus étendu";
     details: "Details", "Détails";
     each_access: "See each access", "Voir chaque accès";
     in_dossier: "got it in a dossier", "réception dans un dossier";
@@ -30,7 +30,7 @@ texts! { struct Words {
     began: "Beginning of the action “{}”", "Début de l’action « {} »";
     unfinished: "No recorded end: it may have taken effect", "Fin non consignée : l’action a pu prendre effet";
     also_unfinished: "also began an action with no recorded end", "a aussi commencé une action dont la fin n’est pas consignée";
-    also_refused: "was also refused", "a aussi essuyé un refus";
+    also_refused: "was also refused", "un accès lui a aussi été refusé";
     whole: "all of it", "l’intégralité";
     hash: "A checksum or a ballot number in the request", "Empreinte ou numéro de scrutin cité dans la demande";
     checkpoint: "Checkpoint", "Point de contrôle";

@@ -19,7 +19,8 @@ texts! { struct Words {
     invalid_checkpoint: "the checkpoint of the access log cannot be read", "le point de contrôle du journal des accès est illisible";
     signature: "the checkpoint of the access log has an invalid signature", "le point de contrôle du journal des accès porte une signature non valide";
     other_key: "the checkpoint of the access log is not signed with the node’s current key", "le point de contrôle du journal des accès n’est pas signé avec la clé actuelle du nœud";
-    too_few: "too few other states have cosigned the checkpoint of the access log", "trop peu d’autres États ont cosigné le point de contrôle du journal des accès";
+    too_few: "too few other states have countersigned the checkpoint of the access log", "trop peu d’autres États ont \
+        contresigné le point de contrôle du journal des accès";
     no_list: "the agreed list, which holds the states’ keys, could not be read", "la liste commune, qui contient les clés des États, n’a pas pu être lue";
     invalid_list: "the agreed list, which holds the states’ keys, is invalid", "la liste commune, qui contient les clés des États, n’est pas valide";
 } }

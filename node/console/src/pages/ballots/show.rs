@@ -48,8 +48,8 @@ texts! { struct Words {
     position: "Position", "Position";
     times: "Timeline", "Chronologie";
     tabled: "Tabled", "Dépôt";
-    tabled_note: "In list time: the time that most states’ servers had confirmed. It can lie before the drafting.",
-        "À l’heure de la liste, celle que la majorité des serveurs avait confirmée. Elle peut précéder la rédaction.";
+    tabled_note: "This is the time that most states’ nodes had confirmed. It can be a few minutes behind the clock.",
+        "Il s’agit de l’heure confirmée par la majorité des nœuds. Elle peut retarder de quelques minutes.";
     notice_until: "Deadline for acknowledging it", "Date limite pour en accuser réception";
     hold_until: "The hold {} expires", "Expiration de la mise en attente {}";
     complete: "End of the silence period", "Fin du délai d’opposition";

@@ -31,7 +31,7 @@ texts! { struct Words {
     shared: "Shared", "Partagée";
     before: "Tabled before, not adopted", "Déjà déposée, non adoptée";
     mixed: "Mixes two different people or bodies", "Confond deux personnes ou entités distinctes";
-    struck: "Struck out by an approver", "Écartée par un approbateur";
+    struck: "Excluded by an approver", "Écartée par un approbateur";
     higher: "Higher marking than most", "Marquage plus élevé que la plupart";
     sensitive: "Above Restricted, or has a caveat or compartment",
         "Au-dessus de Diffusion restreinte, ou assortie d’une mention ou d’un compartiment";

@@ -24,7 +24,7 @@ texts! { pub(super) struct Words {
     deadline: "Deadline:", "Échéance :";
     you: "you", "vous";
     approver: "an approver in your ministry", "un approbateur de votre ministère";
-    operator: "an operator in your ministry", "un opérateur de votre ministère";
+    operator: "a desk officer in your ministry", "un rédacteur de votre ministère";
     states: "the member states", "les États membres";
     awaits: "Awaiting approval: {}", "En attente d’approbation : {}";
     overtaken: "A request can no longer be approved: {}", "Une demande ne peut plus être approuvée : {}";

@@ -16,8 +16,8 @@ texts! { struct Words {
     caption: "Edit the draft", "Modifier le projet";
     intro: "Complete the sections in any order. Each is saved on your ministry’s node, so you or a colleague can return to it later.", "Remplissez les rubriques dans l’ordre de votre choix. Chacune est enregistrée sur le nœud de votre ministère : vous pouvez y revenir plus tard, tout comme vos collègues.";
     shared: "This version is shared with {}. Saving a change ends their access until you share the new version.", "Cette version est partagée avec {}. L’enregistrement d’une modification met fin à cet accès jusqu’au partage de la nouvelle version.";
-    correction: "{} You can request a correction instead, which keeps their access and terms. It can add states to the marking, \
-        and change nothing else of that.",
+    correction: "{} You can request a correction instead, which keeps their access and terms. \
+        A correction can add states to the marking, but cannot change the marking in any other way.",
         "{} Vous pouvez plutôt demander une correction, qui maintient leur accès et leurs conditions. Elle ne peut \
         modifier le marquage que pour y ajouter des États.";
     closed: "This record was withdrawn or recalled, so it can no longer be edited.", "Ce document a été retiré ou rappelé : il ne peut plus être modifié.";

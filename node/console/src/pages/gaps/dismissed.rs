@@ -18,8 +18,8 @@ use crate::server::request_context::RequestContext;
 
 texts! { struct Words {
     title: "Dismissed gaps", "Lacunes classées sans suite";
-    intro: "These gaps are not shown or counted elsewhere. An operator can choose one to reopen it.",
-        "Ces lacunes ne sont ni affichées ni comptées ailleurs. Un opérateur peut en choisir une pour la rouvrir.";
+    intro: "These gaps are not shown or counted elsewhere. A desk officer can choose one to reopen it.",
+        "Ces lacunes ne sont ni affichées ni comptées ailleurs. Un rédacteur peut en choisir une pour la rouvrir.";
     reason: "Reason", "Motif";
     when: "Dismissed on", "Date du classement";
     one: "Reopen the gap: {}", "Rouvrir la lacune : {}";

@@ -9,7 +9,7 @@ use crate::server::request_context::RequestContext;
 
 texts! { pub(super) struct Words {
     intro: "Two records with similar names may be about the same person or entity. They count as two subjects until \
-        an operator opens the pair and decides. A decision can be changed.",
+        a desk officer opens the pair and decides. A decision can be changed.",
         "Deux fiches aux noms proches peuvent viser la même personne ou entité. Elles restent distinctes tant qu’un \
         opérateur n’a pas ouvert la paire et tranché. Une décision peut être modifiée.";
     undecided: "Pairs to decide, the most likely first", "Paires à trancher, par probabilité décroissante";

@@ -15,7 +15,11 @@ texts! { struct Words {
     caption: "Blocked messages", "Messages bloqués";
     message: "Message", "Message";
     marking: "Marking", "Marquage";
-    advice: "To deliver the messages that are blocked, select “Replies and formal messages” and a tier of at least “{}”. That tier applies to everything that you select. Your own requests for assistance need “Our requests for assistance” instead.", "Pour que les messages bloqués soient transmis, cochez « Réponses et messages officiels » et choisissez au moins le niveau « {} ». Ce niveau s’applique à tout ce que vous cochez. Pour vos propres demandes d’assistance, cochez plutôt « Nos demandes d’assistance ».";
+    advice: "To deliver the messages that are blocked, select “Replies and formal messages” and a classification \
+        level of at least “{}”. That classification level applies to everything that you select. Your own requests \
+        for assistance need “Our requests for assistance” instead.", "Pour que les messages bloqués soient transmis, \
+        cochez « Réponses et messages officiels » et choisissez au moins le niveau « {} ». Ce niveau s’applique à \
+        tout ce que vous cochez. Pour vos propres demandes d’assistance, cochez plutôt « Nos demandes d’assistance ».";
     remaining: "Approved messages that would remain blocked: {}.", "Messages approuvés qui resteraient bloqués : {}.";
 } }
 

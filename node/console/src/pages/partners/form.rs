@@ -26,7 +26,7 @@ texts! { struct Words {
     inquiries_note: "What we ask the partner for, in which case, and about whom.", "Ce que nous demandons au partenaire, dans quelle affaire et au sujet de qui.";
     answers: "Replies and formal messages", "Réponses et messages officiels";
     answers_note: "Our questions and opinions on the partner’s proposals, our delisting and release requests, and our replies to its own questions and requests, including that we answer or decline a request for assistance. Without this, none of them is delivered.", "Nos questions et avis sur les propositions du partenaire, nos demandes de radiation et de transmission, et nos réponses à ses propres questions et demandes, y compris la suite donnée à une demande d’assistance. À défaut, aucun de ces messages ne lui parvient.";
-    up_to: "What is the highest tier that may be read?", "Quel est le niveau le plus élevé autorisé ?";
+    up_to: "What is the highest classification level that may be read?", "Quel est le niveau le plus élevé autorisé ?";
     sources: "May their sources be read?", "Leurs sources peuvent-elles être consultées ?";
     yes: "Yes", "Oui";
     no: "No", "Non";

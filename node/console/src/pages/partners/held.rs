@@ -34,7 +34,6 @@ texts! { pub(super) struct Words {
     holds: "What it holds", "Ce qu’il détient";
     since: "Since", "Depuis le";
     status: "Status", "Statut";
-    version: "version {}", "version {}";
     held_by: "Held by", "Détenu par";
     copy: "{}; since {}. {}.", "{} ; depuis le {}. {}.";
     earlier: "An earlier version: {}", "Une version antérieure : {}";
@@ -73,13 +72,13 @@ impl HeldRecordsTable {
                     .note(held.id.to_string()),
                 None => record(language, held.id),
             };
-            let version = if held.holder.is_lost_version { words.lost } else { words.version };
-            let version = fill(version, &[&format!("{:.8}", held.holder.version.to_string())]);
+            let view = sees(language, held.id, held.holder.view);
+            let view = if held.holder.is_lost_version { fill(words.lost, &[&view]) } else { view };
             let (status, tone) = status(language, held.holder.state);
             vec![
                 name,
                 Cell::marking(&held.banner),
-                Cell::from(sees(language, held.id, held.holder.view)).note(version),
+                view.into(),
                 language.time(held.holder.since).into(),
                 Cell::tag(status, tone),
             ]

@@ -21,11 +21,14 @@ texts! { struct Words {
     title: "What {} may see", "Politique de partage pour {}";
     change: "Change the policy", "Modifier la politique";
     replace: "Replace the policy", "Remplacer la politique";
-    blocked: "The messages below were approved, but this policy is blocking them. They will be sent as soon as a policy allows it. If one should not be sent, ask an operator to withdraw it.", "Les messages ci-dessous ont été approuvés, mais cette politique les bloque. Ils seront transmis dès qu’une politique le permettra. Si l’un d’eux ne doit pas l’être, demandez à un opérateur de le retirer.";
+    blocked: "The messages below were approved, but this policy is blocking them. They will be sent as soon as a \
+        policy allows it. If one should not be sent, ask a desk officer to withdraw it.", "Les messages ci-dessous \
+        ont été approuvés, mais cette politique les bloque. Ils seront transmis dès qu’une politique le permettra. Si \
+        l’un d’eux ne doit pas l’être, demandez à un rédacteur de le retirer.";
     inactive: "This partner is suspended or expelled. It receives nothing new, whatever this policy says, and keeps what \
-        it holds until an operator takes that back.",
+        it holds until a desk officer takes that back.",
         "Ce partenaire est suspendu ou exclu. Il ne reçoit plus rien, quelle que soit cette politique, et conserve ce \
-        qu’il détient tant qu’un opérateur ne le reprend pas.";
+        qu’il détient tant qu’un rédacteur ne le reprend pas.";
     since: "In force since", "En vigueur depuis le";
     author: "Requested by", "Demandée par";
     approver: "Approved by", "Approuvée par";

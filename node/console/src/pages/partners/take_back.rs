@@ -18,9 +18,9 @@ use crate::server::request_context::RequestContext;
 
 texts! { struct Words {
     title: "Take records back {}", "Reprendre des documents {}";
-    lead: "This ends the shares and grants of this partner alone, even if it is suspended or expelled. Its node \
-        deletes the copies. Other partners keep theirs, and the records can be shared again. If you need a signed \
-        reply, recall the record instead.",
+    lead: "This ends the shares and onward releases of this partner alone, even if it is suspended or \
+        expelled. Its node deletes the copies. Other partners keep theirs, and the records can be shared again. If \
+        you need a signed reply, recall the record instead.",
         "Seuls les partages et autorisations de ce partenaire prennent fin, même s’il est suspendu ou exclu. Son nœud \
         supprime les copies. Les autres partenaires conservent les leurs, et les documents pourront être partagés de \
         nouveau. Pour obtenir une réponse signée, rappelez plutôt le document.";

@@ -49,7 +49,7 @@ texts! { struct Words {
     orcon: "no onward release without your consent", "aucune transmission à un tiers sans votre accord";
     shared: "Shared with", "Partagée avec";
     amends: "Amends entry", "Modifie l’inscription";
-    struck: "Struck out of a batch", "Écartée d’un lot";
+    struck: "Excluded from a batch", "Écartée d’un lot";
     author: "Drafted by", "Rédigée par";
     changed: "Last updated", "Dernière mise à jour";
     whole_text: "Read the whole proposal", "Lire la proposition en entier";

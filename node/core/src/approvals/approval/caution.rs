@@ -12,7 +12,7 @@ use crate::values::timestamp::Timestamp;
 
 crate::values::code::codes! {
     /// `Display` writes the English text that is sent beside the code, for programs. What people read
-    /// is in the console, and in `docs/warnings.md`. The arguments `fields` are as in [`crate::records::proposal::lost::Parts`].
+    /// is in the console, and in `docs/reference/warnings.md`. The arguments `fields` are as in [`crate::records::proposal::lost::Parts`].
     #[derive(thiserror::Error)]
     pub enum CautionCode {
         #[error("the subject seems to be listed already, as {entry} ({name})")]
@@ -31,12 +31,12 @@ crate::values::code::codes! {
         #[error("a filter has left it out before, for its higher marking")]
         LeftOutBefore = "LEFT_OUT_BEFORE",
         /// `author` is a SPIFFE id.
-        #[error("it was drafted by {author}, who did not request this set")]
+        #[error("it was drafted by {author}, who did not request this batch")]
         OtherAuthor = "OTHER_AUTHOR" { author: String },
-        #[error("an approver struck it from {approval}, and it has not been edited since")]
+        #[error("an approver excluded it from {approval}, and it has not been edited since")]
         StruckBefore = "STRUCK_BEFORE" { approval: String },
         /// Like `StruckBefore`, for a reader who may not see that set.
-        #[error("an approver struck it, and it has not been edited since")]
+        #[error("an approver excluded it, and it has not been edited since")]
         Struck = "STRUCK",
         /// `a` and `b` are official records, such as `us-ofac-sdn:9352`.
         #[error("a person joined {a} and {b} by name alone")]
@@ -159,7 +159,7 @@ crate::values::code::codes! {
         },
         /// `holders` have such a version.
         #[error(
-            "a later text and marking of {record} were lost when this node's store was restored. {}{}",
+            "a later text and marking of {record} were lost when this node's database was restored. {}{}",
             if *is_saved_again {
                 "It was saved again since: check that it has their changes"
             } else {
@@ -170,7 +170,7 @@ crate::values::code::codes! {
         LostVersion = "LOST_VERSION" { record: RecordId, holders: Vec<MemberId>, is_saved_again: bool },
         /// With `is_ended`, the action in question ends that copy.
         #[error(
-            "{party} has a version of {record} that this node's store has lost, and that may be its last copy. {}",
+            "{party} has a version of {record} that this node's database has lost, and that may be its last copy. {}",
             if *is_ended {
                 "This deletes it there"
             } else {
@@ -236,7 +236,7 @@ crate::values::code::codes! {
         OtherEntries = "OTHER_ENTRIES" { entries: Vec<EntryId> },
         #[error("these entries were merged into it, and are annulled and erased with it: {}", listed(.entries))]
         AnnulsMerged = "ANNULS_MERGED" { entries: Vec<EntryId> },
-        #[error("{party} may hold records that this node's store has lost. They are not taken back: recall them")]
+        #[error("{party} may hold records that this node's database has lost. They are not taken back: recall them")]
         LostRecordsStay = "LOST_RECORDS_STAY" { party: MemberId },
         #[error(
             "approval {approval} is tabling it, so its ballot may open, with the public part: refuse that approval, \
@@ -272,8 +272,8 @@ crate::values::code::codes! {
         },
         /// With `or_earlier`, `since` is the start of the node.
         #[error(
-            "nobody has confirmed this node's roster since {since}{}: it would not know if the members had suspended \
-             or expelled a receiver",
+            "nobody has confirmed this node's member list since {since}{}: it would not know if the members \
+             had suspended or expelled a receiver",
             if *or_earlier { " or earlier" } else { "" }
         )]
         RosterUnconfirmed = "ROSTER_UNCONFIRMED" { since: Timestamp, or_earlier: bool },

@@ -120,7 +120,7 @@ Self::DossierApproved => f.write_str("its requester can write the dossier within
                 write!(f, "{count} lost {records} recalled{more}")
             }
             Self::SetCarriedOut { done, not_done, struck } => {
-                write!(f, "{done} done, {not_done} not done, {struck} struck")
+                write!(f, "{done} done, {not_done} not done, {struck} excluded")
             }
             Self::TakenBack { party, is_all } => {
                 let what = if *is_all { "all that both people are cleared for is" } else { "the records are" };
@@ -177,7 +177,7 @@ Self::DossierApproved => f.write_str("its requester can write the dossier within
             }
             Self::LossDeclared { leaf, incarnation, node, ended } => write!(
                 f,
-                "leaf {leaf} opened incarnation {incarnation} of the access log; {node}. Partners still hold their copies of \
+                "log entry {leaf} opened access log number {incarnation}; {node}. Partners still hold their copies of \
                  records that are lost here, and these can be recalled. Approved dossiers have ended, and those \
                  written after the backup have lost their addressees{}",
                 ended.map(|count| format!(". Pending approvals that were ended, because they may have been decided since: {count}")).unwrap_or_default()

@@ -164,11 +164,12 @@ pub enum Unattested {
     #[error("origin `{0}`: expected that of an access log, TRUST-DOMAIN/access-log/INCARNATION")]
     Origin(String),
     /// The roster has no such party.
-    #[error("{0} is no party of this federation: name its genesis, or an exported list where it joined since")]
+    #[error("{0} is no party of this coalition: name its founding file, or an exported list where it joined since")]
     Stranger(TrustDomain),
     /// None of the log's own node keys signed it.
     #[error(
-        "not signed by a node key of {0} that counts: name an exported list where its keys changed since the genesis"
+        "not signed by a node key of {0} that counts: name an exported list where its keys changed since the \
+         founding file"
     )]
     Unsigned(MemberId),
     /// A signature by a party's key is wrong.

@@ -1,7 +1,7 @@
 //! A bundle: a part of an access log in a file that proves itself. `comity audit export` writes it, and anybody with the roster can verify
 //! it offline.
 //!
-//! `docs/access-bundle.md` describes the format to the byte, for authors of other verifiers. This module does no input or output: it makes
+//! `docs/spec/access-bundle.md` describes the format to the byte, for authors of other verifiers. This module does no input or output: it makes
 //! the pieces that a writer needs, and [`BundleVerifier`] takes the bytes that a reader has read. Neither needs more memory for a larger
 //! bundle.
 

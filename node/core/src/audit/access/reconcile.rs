@@ -25,7 +25,9 @@ pub enum Irreconcilable {
     #[error(transparent)]
     Leaf(#[from] InvalidBundle),
     /// The item numbers of a page are impossible.
-    #[error("leaf {leaf}: a page of {items} items that ends with number {last_number}: expected numbers from 1 on")]
+    #[error(
+        "log entry {leaf}: a page of {items} items that ends with number {last_number}: expected numbers from 1 on"
+    )]
     Numbers { leaf: u64, items: usize, last_number: u64 },
     /// There are more items than fit into memory.
     #[error("more than {ITEMS_MAX} items: export both sides for a shorter time")]

@@ -71,23 +71,25 @@ pub struct Refusal<'a> {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum WitnessRefusal {
     /// The log expected this witness at another size. The answer tells it the right one.
-    #[error("this witness saw another size last")]
+    #[error("this countersigning member saw another size last")]
     OtherSize,
     /// The log is shorter than before, or of an earlier incarnation.
-    #[error("the log went back behind what this witness saw")]
+    #[error("the log went back behind what this countersigning member saw")]
     WentBack,
     /// The log has another root at a size that was cosigned.
-    #[error("another root at a size that this witness cosigned")]
+    #[error("another root at a size that this countersigning member countersigned")]
     OtherRoot,
     /// The log does not continue what was cosigned.
-    #[error("the log does not continue what this witness cosigned")]
+    #[error("the log does not continue what this countersigning member countersigned")]
     NotContinued,
     /// No leaf begins this incarnation, or its declared loss does not include what this witness cosigned.
-    #[error("an incarnation whose declared loss does not cover what this witness saw")]
+    #[error("an incarnation whose declared loss does not cover what this countersigning member saw")]
     NotDeclared,
     /// The leaves that a restored log says it kept do not end at a checkpoint that this witness cosigned. They may be right: other
     /// witnesses can confirm them.
-    #[error("leaves that are called kept, for which neither this witness nor enough others vouch yet")]
+    #[error(
+        "log entries that are called kept, for which neither this countersigning member nor enough others vouch yet"
+    )]
     KeptUnconfirmed,
 }
 

@@ -75,7 +75,7 @@ fn must_sign(checked: &CheckedCommand, key: &PublicKey, which: &str) -> Result<(
     if checked.is_signed_by(key) {
         return Ok(());
     }
-    Err(refused(checked, format!("not signed with the {which} key {} of the roster", KeyId::of(&key.0))))
+    Err(refused(checked, format!("not signed with the {which} key {} of the member list", KeyId::of(&key.0))))
 }
 
 fn only_signed_by(checked: &CheckedCommand, key: &PublicKey, which: &str) -> Result<(), Refusal> {

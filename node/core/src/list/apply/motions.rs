@@ -80,7 +80,7 @@ impl ListState {
     ) -> Result<&MemberState, Refusal> {
         let standing = self.roster.get(member).ok_or_else(|| Refusal::Standing {
             member,
-            found: "not in the roster".to_owned(),
+            found: "not in the member list".to_owned(),
             expected,
         })?;
         if fits(standing.status) {
@@ -94,7 +94,7 @@ impl ListState {
         let member = row.member;
         if let Some(standing) = self.roster.get(member) {
             if standing.status != MemberStatus::Expelled {
-                let expected = "not in the roster, or expelled";
+                let expected = "not in the member list, or expelled";
                 return Err(Refusal::Standing { member, found: standing.status.to_string(), expected });
             }
             if standing.incarnation >= MAX_INCARNATION {

@@ -99,7 +99,7 @@ pub(super) fn withhold(
         let fail = |problem| UnprovenExport::Annulment { number, problem };
         let hash = Publication::leaf_hash(exported.leaf.as_bytes());
         let Some((_, leaf)) = leaves.find(|(cosigned, _)| **cosigned == hash) else {
-            return Err(fail("it is not in the log that the members cosigned".into()));
+            return Err(fail("it is not in the log that the members countersigned".into()));
         };
         if exported.text.is_some() {
             return Err(fail("it has a text, which is not agreed".into()));

@@ -109,7 +109,9 @@ fn a_text_is_withheld_only_if_a_majority_has_cosigned_its_annulment() {
     let by = |count: usize| now.note(origin.clone(), now.state.public_log(), &voters[..count]);
     assert_eq!(with(&|later| later.checkpoint = by(3)), Ok(()));
     assert!(
-        with(&|later| later.checkpoint = by(2)).unwrap_err().contains("2 of the members cosigned their checkpoint, 3")
+        with(&|later| later.checkpoint = by(2))
+            .unwrap_err()
+            .contains("2 of the members countersigned their checkpoint, 3")
     );
 
     // The commands are validly signed, but the nodes have cosigned another log.
@@ -120,7 +122,7 @@ fn a_text_is_withheld_only_if_a_majority_has_cosigned_its_annulment() {
     let listing = Publication::leaf_hash(real.state.publication(2).unwrap());
     let in_that_log =
         |later: &mut ExportedAnnulments| (later.checkpoint, later.leaf_hashes) = (cosigned.clone(), vec![listing]);
-    assert!(with(&in_that_log).unwrap_err().contains("not in the log that the members cosigned"));
+    assert!(with(&in_that_log).unwrap_err().contains("not in the log that the members countersigned"));
 }
 
 /// All nodes cosign each of these forgeries.

@@ -60,11 +60,11 @@ impl fmt::Display for Older {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Verified { position, is_part } => {
-                write!(f, "this machine has verified a newer list, at position {position}")?;
+                write!(f, "this machine has verified a newer list, at version {position}")?;
                 f.write_str(if *is_part { "" } else { ", and cannot tell whether this one is a part of it" })
             }
             Self::StartingPoint { position } => {
-                write!(f, "it ends before the starting point beside the genesis, at position {position}")
+                write!(f, "it ends before the trusted checkpoint beside the founding file, at version {position}")
             }
             Self::Withholding { entry } => write!(f, "this machine has verified that {entry} was annulled since"),
         }

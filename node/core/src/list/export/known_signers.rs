@@ -65,9 +65,9 @@ impl KnownSigners {
         let voters = counted(all, "voter");
         match self.known_as {
             KnownAs::Founders => format!("{found} of the {}", counted(all, "founder")),
-            KnownAs::Verified(size) => format!("{found} of the {voters} that this machine verified at position {size}"),
-            KnownAs::Compared(size) => format!("{found} of the {voters} at the compared position {size}"),
-            KnownAs::StartingPoint(size) => format!("{found} of the {voters} at the starting point {size}"),
+            KnownAs::Verified(size) => format!("{found} of the {voters} that this machine verified at version {size}"),
+            KnownAs::Compared(size) => format!("{found} of the {voters} at the compared version {size}"),
+            KnownAs::StartingPoint(size) => format!("{found} of the {voters} at the trusted checkpoint {size}"),
         }
     }
 }
@@ -81,21 +81,27 @@ impl fmt::Display for KnownSigners {
             SignedPart::Commands => "its commands",
             SignedPart::State => "its state",
             SignedPart::LaterBallot => {
-                return f.write_str("it ends with a ballot on members, keys or rules that too few nodes have cosigned");
+                return f.write_str(
+                    "it ends with a ballot on members, keys or rules that too few nodes have countersigned",
+                );
             }
         };
         let too_few = self.counts().find(|count| !count.has_needed()).unwrap_or(self);
-        write!(f, "{} cosigned {part}, and {} are needed. ", too_few.share(), too_few.needed)?;
+        write!(f, "{} countersigned {part}, and {} are needed. ", too_few.share(), too_few.needed)?;
         if too_few.left < too_few.needed {
-            write!(f, "Too few of them are left: by this file, {} can still cosign with their own keys", too_few.left)?;
+            write!(
+                f,
+                "Too few of them are left: by this file, {} can still countersign with their own keys",
+                too_few.left
+            )?;
         } else {
             f.write_str("The nodes of the others may have been down")?;
         }
         match self.of_start.as_deref().filter(|of_start| of_start.has_needed()) {
             Some(of_start) => write!(
                 f,
-                ". {} did, but nobody signs a starting point: confirm its digest with a second member, and give that \
-                 with --compared",
+                ". {} did, but nobody signs a trusted checkpoint: confirm its digest with a second member, \
+                 and give that with --compared",
                 of_start.share()
             ),
             None => Ok(()),

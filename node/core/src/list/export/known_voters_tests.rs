@@ -135,7 +135,9 @@ fn one_member_that_leaves_out_readmissions_proves_nothing() {
         let export = forged.export(depth, &[forger]);
         let signers = too_few(verify(&truth, &export, &KnownVoterRule::FOUNDERS));
         assert_eq!((signers.cosigners.as_slice(), signers.needed, signers.left), ([forger].as_slice(), 2, 1));
-        assert!(signers.to_string().starts_with("1 of the 5 founders cosigned the list, and 2 are needed. Too few"));
+        assert!(
+            signers.to_string().starts_with("1 of the 5 founders countersigned the list, and 2 are needed. Too few")
+        );
         let list = verify(&truth, &truth.export(depth, &voters(&truth)), &KnownVoterRule::FOUNDERS).unwrap();
         assert_eq!(list.known_signers.cosigners.len(), 5);
     }

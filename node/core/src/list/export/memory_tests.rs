@@ -117,7 +117,10 @@ fn a_later_starting_point_adds_its_voters_to_those_that_were_verified_or_compare
         assert!(read_whole(&mut earlier.clone(), &forged).is_ok(), "two founders are enough without it");
         let mut known = KnownVoterRule { starting_point: Some(digest(&second)), ..earlier };
         let refusal = too_few(read_whole(&mut known, &forged)).to_string();
-        assert!(refusal.starts_with("2 of the 8 voters at the starting point 7 cosigned the list, and 3"), "{refusal}");
+        assert!(
+            refusal.starts_with("2 of the 8 voters at the trusted checkpoint 7 countersigned the list, and 3"),
+            "{refusal}"
+        );
 
         let refusal = too_few(read(&mut known, &third, &newcomers)).to_string();
         assert!(refusal.starts_with("1 of the 3 voters") && refusal.ends_with("with --compared"), "{refusal}");

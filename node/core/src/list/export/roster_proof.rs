@@ -45,19 +45,21 @@ pub enum UnprovenRoster {
     Roster(#[from] InvalidKeptRoster),
     #[error("note: {0}")]
     Note(#[from] InvalidCheckpoint),
-    #[error("the note is not that of this roster")]
+    #[error("the note is not that of this member list")]
     OtherDigest,
     #[error("it is version {found}, and version {known} is known")]
     NotNewer { found: u64, known: u64 },
-    #[error("{found} of its voters cosigned it, {needed} are needed")]
+    #[error("{found} of its voters countersigned it, {needed} are needed")]
     TooFewCosigners { found: usize, needed: usize },
     #[error("publication {number}: {problem}")]
     Publication { number: u64, problem: String },
-    #[error("its publications do not begin with those of the known roster")]
+    #[error("its publications do not begin with those of the known member list")]
     OtherHistory,
-    #[error("the publications do not lead to this roster")]
+    #[error("the publications do not lead to this member list")]
     OtherPublications,
-    #[error("a ballot had few votes, and {found} of the known voters cosigned the roster: {needed} are needed")]
+    #[error(
+        "a ballot had few votes, and {found} of the trusted members countersigned the member list: {needed} are needed"
+    )]
     TooFewKnownCosigners { found: usize, needed: usize },
 }
 

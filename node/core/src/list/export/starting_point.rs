@@ -19,9 +19,9 @@ pub struct StartingPoint {
 pub enum InvalidStartingPoint {
     #[error("cannot be read: {0}")]
     Read(#[from] std::io::Error),
-    #[error("not a starting point in the format {}", StartingPoint::FORMAT)]
+    #[error("not a trusted checkpoint in the format {}", StartingPoint::FORMAT)]
     Format,
-    #[error("it is the starting point of another federation")]
+    #[error("it is the trusted checkpoint of another coalition")]
     OtherFederation,
 }
 

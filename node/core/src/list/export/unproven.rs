@@ -14,12 +14,13 @@ pub enum UnprovenExport {
     Json(#[from] InvalidJson),
     #[error("format `{0}`: this software reads {expected}", expected = ListExport::FORMAT)]
     Format(String),
-    #[error("the export is of federation {found}; the genesis is {expected}")]
+    #[error("the export is of coalition {found}; the founding file is {expected}")]
     OtherFederation { found: Hex32, expected: Hex32 },
     #[error("checkpoint: {0}")]
     Checkpoint(#[from] InvalidCheckpoint),
     #[error(
-        "{log} log: {found} of the members cosigned this checkpoint, {needed} are needed: the position is not agreed"
+        "{log} log: {found} of the members countersigned this checkpoint, {needed} are needed: this version is not \
+         confirmed for publication"
     )]
     NotAgreed {
         /// `public` or `command`.
@@ -30,13 +31,16 @@ pub enum UnprovenExport {
     /// The file may be forged. If it is true, a digest that was compared with a second member proves it.
     #[error("{0}")]
     TooFewKnown(Box<KnownSigners>),
-    #[error("it does not continue the list that this machine verified at position {size}: one of the two is forged", size = .0.size)]
+    #[error("it does not continue the list that this machine verified at version {size}: one of the two is \
+        forged", size = .0.size)]
     OtherThanVerified(ListDigest),
     #[error("it does not have the compared digest {0}: it is older, or forged")]
     OtherThanCompared(ListDigest),
-    #[error("it does not have the starting point beside the genesis, {0}: one of the two is forged")]
+    #[error("it does not have the trusted checkpoint beside the founding file, {0}: one of the two is forged")]
     OtherThanStartingPoint(ListDigest),
-    #[error("{log} log: the {leaves} leaves of the file have root {found}, the checkpoint says {size} and {expected}")]
+    #[error(
+        "{log} log: the {leaves} log entries of the file have root {found}, the checkpoint says {size} and {expected}"
+    )]
     Root {
         /// `public` or `command`.
         log: &'static str,
@@ -45,11 +49,12 @@ pub enum UnprovenExport {
         size: u64,
         expected: Hex32,
     },
-    #[error("publication {leaf}{entry}: {problem}", entry = .entry.as_ref().map(|e| format!(" ({e})")).unwrap_or_default())]
+    #[error("published decision {leaf}{entry}: {problem}", entry = .entry.as_ref().map(|e| format!(" \
+        ({e})")).unwrap_or_default())]
     Publication { leaf: u64, entry: Option<EntryId>, problem: String },
     #[error("annulment {number}: {problem}")]
     Annulment { number: u64, problem: String },
-    #[error("annulments: {found} of the members cosigned their checkpoint, {needed} are needed")]
+    #[error("annulments: {found} of the members countersigned their checkpoint, {needed} are needed")]
     NotDecided { found: usize, needed: usize },
     #[error("its annulments annul no entry of the agreed list")]
     NothingAnnulled,
@@ -59,7 +64,7 @@ pub enum UnprovenExport {
     PublicDepth,
     #[error("the commands, replayed, do not lead to the publications of the file")]
     Replay,
-    #[error("cosigned state: {0}")]
+    #[error("countersigned state: {0}")]
     State(#[from] UnprovenState),
     /// The system's error. The export may be valid.
     #[error("{0}")]
@@ -77,7 +82,7 @@ pub enum UnprovenState {
     Position { found: u64, expected: u64 },
     #[error("it has publications that the file does not prove")]
     OtherPublications,
-    #[error("{found} of the members cosigned it, {needed} are needed")]
+    #[error("{found} of the members countersigned it, {needed} are needed")]
     TooFewCosigners { found: usize, needed: usize },
     #[error("it has other voters than the publications")]
     OtherVoters,

@@ -1,4 +1,4 @@
-//! Cases for version 2 of the rules. The expected results were written from `docs/upgrading.md#versions-of-the-rules` and `docs/ballots.md`, not from the code.
+//! Cases for version 2 of the rules. The expected results were written from `docs/reference/versions.md#versions-of-the-rules` and `docs/explanation/ballots.md`, not from the code.
 //!
 //! Ballots are tabled on Monday, 2026-11-23, at 9:00, under `period=3,notice=1`: the time to acknowledge ends on 11-24, the period on
 //! 11-26, both at 17:00.

@@ -89,7 +89,7 @@ fn the_manual_names_every_field_of_the_released_states() {
         let children = value.as_object().into_iter().flat_map(|fields| fields.values());
         children.chain(value.as_array().into_iter().flatten()).for_each(|child| names(child, found));
     }
-    let manual = include_str!("../../../../../docs/proof.md");
+    let manual = include_str!("../../../../../docs/spec/proof.md");
     let mut found = BTreeSet::new();
     COSIGNED.iter().for_each(|kept| names(&serde_json::from_str(kept.state).unwrap(), &mut found));
     // Members' codes and trust domains are the names in maps.

@@ -77,7 +77,8 @@ fn the_example_of_the_manual_has_the_bytes_of_a_state() {
     fill(&mut state, 0);
     state.last_state = Some(StatePosition { commands: SEGMENT_COMMANDS, list_time: state.list_time });
     let bytes = String::from_utf8(state.to_state_bytes().unwrap()).unwrap();
-    let (_, section) = include_str!("../../../../../docs/proof.md").split_once("### The bytes of a state").unwrap();
+    let (_, section) =
+        include_str!("../../../../../docs/spec/proof.md").split_once("### The bytes of a state").unwrap();
     let (described, example) = section.split_once("```text\n").unwrap();
     assert_eq!(example.split("```").next().unwrap().replace('\n', ""), bytes);
     assert!(described.contains(&Hex32(crate::sha256(bytes.as_bytes())).to_string()));

@@ -56,10 +56,10 @@ fn is_about_entry(publication: &[u8]) -> bool {
 #[non_exhaustive]
 pub enum InvalidKeptRoster {
     /// This software did not write it.
-    #[error("not a roster that this software wrote: {0}")]
+    #[error("not a member list that this software wrote: {0}")]
     Format(String),
     /// It belongs to another federation.
-    #[error("it is of federation {found}, and the genesis is that of {expected}")]
+    #[error("it is of coalition {found}, and the founding file is that of {expected}")]
     OtherFederation { found: Hex32, expected: Hex32 },
 }
 

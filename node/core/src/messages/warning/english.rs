@@ -86,17 +86,19 @@ impl fmt::Display for Warning {
                     false => "Nothing can be decided",
                 };
                 let advice = match unreachable.is_empty() {
-                    true => "Too few of these nodes cosign: ask the other members' administrators for the status of their nodes".to_owned(),
+                    true => "Too few of these nodes countersign: ask the other members' administrators for the status \
+                        of their nodes".to_owned(),
                     false => format!("Check this node's network, then tell the administrators of {}", codes(unreachable)),
                 };
                 format!(
-                    "nothing has been agreed {since}: {reachable} of {nodes} nodes are reachable, {needed_to_decide} are needed to decide and \
-                     {needed_to_agree} to agree. {effect}. {advice}"
+                    "nothing has been confirmed for publication {since}: {reachable} of {nodes} nodes are reachable, \
+                     {needed_to_decide} are needed to decide and {needed_to_agree} to publish. {effect}. {advice}"
                 )
             }
             Self::ListTimeAhead { ahead_s } => format!(
-                "list time is {} this node's clock: the nodes of most members attest times in the future, so ballots close too soon. Unless \
-                 this clock is wrong, tell the other members' administrators, and object in time to what must not be adopted",
+                "confirmed time is {} this node's clock: the nodes of most members attest times in the future, so \
+                 ballots close too soon. Unless this clock is wrong, tell the other members' administrators, and \
+                 object in time to what must not be adopted",
                 apart_by(*ahead_s)
             ),
             Self::DiskFullSoon { path, free_bytes, days } => format!(
@@ -117,7 +119,7 @@ impl fmt::Display for Warning {
                 "backup.dir has no backup, or cannot be read: the records would be lost with this machine".to_owned()
             }
             Self::BackupDamaged { made, good_until } => format!(
-                "the backup from {made} has found damage in the store or in the archives of the access log. {}",
+                "the backup from {made} has found damage in the database or in the archives of the access log. {}",
                 good_until.map_or_else(
                     || "No good backup is left on this machine".to_owned(),
                     |until| format!("The last good backup is kept. Mend it before {until}, or answers to recalls wait")
@@ -129,7 +131,7 @@ impl fmt::Display for Warning {
                  with records is good, or until you delete it"
             ),
             Self::RetentionFailed { cause } => format!(
-                "old parts of the access log cannot be archived, or deleted data cannot be removed from the store's \
+                "old parts of the access log cannot be archived, or deleted data cannot be removed from the database's \
                 files. Nothing is lost, \
                  and the node tries again every hour: {cause}"
             ),
@@ -145,11 +147,12 @@ impl fmt::Display for Warning {
                 "{partner}'s node stays behind the list, and releases nothing new meanwhile: tell its administrator"
             ),
             Self::RosterUnconfirmed { since, or_earlier } => format!(
-                "nobody has confirmed this node's roster since {since}{}, so it would not know of a suspension or \
+                "nobody has confirmed this node's member list since {since}{}, so it would not know of a suspension or \
                  expulsion. From a day after that, it releases nothing new: check its connections to the members",
                 if *or_earlier { " or earlier" } else { "" }
             ),
-            Self::RosterOfGenesis { members } => old_roster(members, "no file here has a newer roster than the genesis"),
+            Self::RosterOfGenesis { members } => old_roster(members, "no file here has a newer member list than the \
+                founding file"),
             Self::RosterMayBeOld { members } => {
                 old_roster(members, "this node knows them as they were when its files were last written")
             }
@@ -201,21 +204,22 @@ impl fmt::Display for Warning {
                 codes(partners)
             ),
             Self::RecordsLost { partner, count } => format!(
-                "{partner} holds {} that this node's store has lost: an operator can list and recall them",
+                "{partner} holds {} that this node's database has lost: a desk officer can list and recall them",
                 counted(*count, "record of this member")
             ),
             Self::SharesWithheld { partner, count } => format!(
-                "since this node's store was restored, {partner} gets nothing new of {}. People may have changed them or \
-                 ended their shares after the backup, so an operator has to decide on each",
+                "since this node's database was restored, {partner} gets nothing new of {}. People may have \
+                 changed them or ended their shares after the backup, so a desk officer has to decide on each",
                 counted(*count, "record")
             ),
             Self::StoreRestored { at } => format!(
-                "this node's store was restored from a backup, and has been in use since {at}: what was withdrawn, recalled or restricted by \
-                 a policy after the backup was made is in force again. A partner that had not deleted it by then may still read it: withdraw \
-                 it again, and check the policies"
+                "this node's database was restored from a backup, and has been in use since {at}: what was withdrawn, \
+                 recalled or restricted by a policy after the backup was made is in force again. A partner that had \
+                 not deleted it by then may still read it: withdraw it again, and check the policies"
             ),
             Self::HoldingsUnknown { partner, cause } => format!(
-                "{partner} has not yet reported what it holds of what this node's store lost, so that is neither listed nor recalled. {}",
+                "{partner} has not yet reported what it holds of what this node's database lost, so that is neither \
+                 listed nor recalled. {}",
                 match cause {
                     UnreportedCause::NoAnswer => "Its node must be reachable, and run a version that reports this",
                     UnreportedCause::Recipient => INVITE_RECIPIENT,
@@ -224,12 +228,14 @@ impl fmt::Display for Warning {
             ),
             Self::PartnerPositionUnknown { partner } => format!(
                 "{partner}'s node sent a cursor that this node does not know, as after a change of keys, and does not report its position: \
-                 if this node's store was restored from a backup, {partner} may skip what is released to it until it upgrades"
+                 if this node's database was restored from a backup, {partner} may skip what is released to it until \
+                 it upgrades"
             ),
             Self::PartnerRestored { partner, at } => format!(
-                "{partner}'s node has been running since {at} with a store from a backup, or with a new one: what it had shared before, and \
-                 this node does not hold, arrives again only once {partner}'s people decide on it. What this node holds of it may have been \
-                 withdrawn shortly before the loss: {partner}'s people may have to withdraw it again"
+                "{partner}'s node has been running since {at} with a database from a backup, or with a new one: what \
+                 it had shared before, and this node does not hold, arrives again only once {partner}'s people decide \
+                 on it. What this node holds of it may have been withdrawn shortly before the loss: {partner}'s \
+                 people may have to withdraw it again"
             ),
             Self::PoliciesUnconfirmed { imports: Some(true), .. } => "the names that may only import, read or draft \
                 were restored or replaced on the node's machine: a policy officer must check and confirm them".to_owned(),
@@ -255,7 +261,7 @@ impl fmt::Display for Warning {
                 if *is_off { "key pinning was switched off" } else { "the pinned keys were restored or replaced" },
                 if *is_off { ". Smart cards work only while pinning is on" } else { "" }
             ),
-            Self::StoreDamaged => "the national store is damaged, and lists leave out what cannot be read: restore \
+            Self::StoreDamaged => "the national database is damaged, and lists leave out what cannot be read: restore \
                 the last good backup".to_owned(),
             Self::ConsoleCertificateExpires { at, left_s } => {
                 format!("the console's certificate {}: {REPLACE_FILE}", expiry(*at, *left_s))

@@ -1,6 +1,6 @@
 //! Every text that people or partners can store in a node.
 //!
-//! The search, its "not searched" and the table in `docs/personal-data.md` follow this list. A test writes through
+//! The search, its "not searched" and the table in `docs/reference/personal-data.md` follow this list. A test writes through
 //! every field of every call, and fails for a text that lies anywhere else.
 
 use super::{NotSearched, Place};
@@ -50,7 +50,7 @@ pub static INVENTORY: &[StoredTextKind] = &[
         tables: &["record", "record_version", "share", "judgement:conditions", "judgement:delisting_wrote"],
         is_sealed: true,
         search: Search::Finds(Place::OwnRecord),
-        removed_by: "[erasing](#erase-a-record) the record. A withdrawal or a recall does not",
+        removed_by: "[erasing](../how-to/erase-record.md) the record. A withdrawal or a recall does not",
     },
     StoredTextKind {
         what: "why a partner keeps a recalled record",
@@ -67,7 +67,7 @@ pub static INVENTORY: &[StoredTextKind] = &[
         is_sealed: true,
         search: Search::Finds(Place::PartnerCopy),
         removed_by: "the partner's withdrawal or recall, or the end of the release, unless you \
-            [retain](records.md#withdraw-or-recall-a-record) the copy",
+            [retain](../how-to/retain-copy.md) the copy",
     },
     StoredTextKind {
         what: "copies that you retain after a recall",
@@ -91,8 +91,8 @@ pub static INVENTORY: &[StoredTextKind] = &[
         tables: &["public_text"],
         is_sealed: false,
         search: Search::Finds(Place::Entry),
-        removed_by: "an [annulment](corrections.md#what-an-annulment-leaves) or a \
-            [motion](corrections.md#erase-earlier-texts). A delisting does not",
+        removed_by: "an [annulment](../how-to/annul-entry.md) or a \
+            [motion](../how-to/erase-earlier-texts.md). A delisting does not",
     },
     StoredTextKind {
         what: "the text of a ballot that is not adopted",
@@ -160,7 +160,7 @@ pub static INVENTORY: &[StoredTextKind] = &[
         removed_by: "whoever has them",
     },
     StoredTextKind {
-        what: "[backups](backup.md)",
+        what: "[backups](backups.md)",
         home: Home::Outside,
         tables: &[],
         is_sealed: true,
@@ -184,7 +184,7 @@ pub static INVENTORY: &[StoredTextKind] = &[
         removed_by: "nothing",
     },
     StoredTextKind {
-        what: "the access log and its [archives](access-log.md#move-old-entries-into-files): ids, each \
+        what: "the access log and its [archives](access-log.md#archives): ids, each \
             dossier's authority, an administrator's reasons",
         home: Home::Store,
         tables: &["access_leaf", "access_key"],
@@ -227,7 +227,7 @@ pub static INVENTORY: &[StoredTextKind] = &[
     },
     StoredTextKind {
         what: "keyed digests of what amendments removed, and of the words that name an annulled subject. \
-            Whoever has the store's key can test a guess",
+            Whoever has the database key can test a guess",
         home: Home::Store,
         tables: &[],
         is_sealed: true,

@@ -63,13 +63,13 @@ crate::values::code::codes! {
         #[error("is above this node's accreditation, {ceiling}")]
         AboveAccreditation = "ABOVE_ACCREDITATION" { ceiling: Tier },
         /// The national marking means a higher tier than the record has.
-        #[error("means {tier}: raise the tier")]
+        #[error("means {tier}: raise the classification level")]
         TierTooLow = "TIER_TOO_LOW" { tier: Tier },
         #[error("is less strict than the marking of the record that it answers")]
         MarkingTooWeak = "MARKING_TOO_WEAK",
         #[error("the marking does not name {party}")]
         NotReleasableTo = "NOT_RELEASABLE_TO" { party: MemberId },
-        #[error("{party} is not in this federation's roster")]
+        #[error("{party} is not in this coalition's member list")]
         NotAPartner = "NOT_A_PARTNER" { party: MemberId },
         #[error("{party} is this member itself")]
         OwnMember = "OWN_MEMBER" { party: MemberId },

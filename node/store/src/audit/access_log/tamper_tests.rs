@@ -165,7 +165,7 @@ impl Change {
 }
 
 fn leaf(n: u64) -> String {
-    format!("leaf {n} ")
+    format!("log entry {n} ")
 }
 
 fn hash(index: u64) -> String {
@@ -178,7 +178,7 @@ fn first_hash(n: u64) -> String {
 
 /// The message for a checkpoint that is wrong.
 fn checkpoint(size: u64) -> [String; 2] {
-    [format!("checkpoint at {size} "), format!("first {size} leaves")]
+    [format!("checkpoint at {size} "), format!("first {size} log entries")]
 }
 
 /// The possible messages for the hashes that are stored with a leaf: the hash, its leaf, or the checkpoint that depends on it.
@@ -241,7 +241,7 @@ impl Shell {
             0..=2 => {
                 let column = ["salt", "record", "annex"][random.below(3) as usize];
                 self.flip("access_leaf", "n", n, column, false, random).await;
-                Change::found(format!("{column} of leaf {n}"), &[leaf(n)])
+                Change::found(format!("{column} of log entry {n}"), &[leaf(n)])
             }
             3 => {
                 let column = ["earliest", "latest", "stop"][random.below(3) as usize];
@@ -256,20 +256,24 @@ impl Shell {
                 self.run(format!("DELETE FROM access_run WHERE first = {run}")).await;
                 let what = format!("run {run} removed");
                 let is_last = run + 2 * RUN > LEAVES;
-                if is_last { Change::harmless(what, "the last run is made anew from its leaves") } else { found(what) }
+                if is_last {
+                    Change::harmless(what, "the last run is made anew from its log entries")
+                } else {
+                    found(what)
+                }
             }
             5 => {
                 self.flip("access_hash", "idx", index, "hashes", false, random).await;
-                Change::found(format!("a hash of leaf {n}"), &of_hashes(n))
+                Change::found(format!("a hash of log entry {n}"), &of_hashes(n))
             }
             6 => {
                 self.run(format!("DELETE FROM access_hash WHERE idx = {index}")).await;
-                Change::found(format!("hashes of leaf {n} removed"), &of_hashes(n))
+                Change::found(format!("hashes of log entry {n} removed"), &of_hashes(n))
             }
             7 if n != other => {
                 self.swap("access_hash", "idx", index, another).await;
                 Change::found(
-                    format!("hashes of leaves {n} and {other} swapped"),
+                    format!("hashes of log entries {n} and {other} swapped"),
                     &[of_hashes(n), of_hashes(other)].concat(),
                 )
             }
@@ -292,14 +296,14 @@ impl Shell {
             }
             11 => {
                 self.run(format!("DELETE FROM access_leaf WHERE n = {n}")).await;
-                let last = "beyond the last leaf".to_owned();
+                let last = "beyond the last log entry".to_owned();
                 let names = if n + 1 == LEAVES { vec![last, leaf(n)] } else { vec![leaf(n)] };
-                Change::found(format!("leaf {n} removed"), &names)
+                Change::found(format!("log entry {n} removed"), &names)
             }
             12 if n != other => {
                 self.swap("access_leaf", "n", n, other).await;
                 Change::found(
-                    format!("leaves {n} and {other} swapped"),
+                    format!("log entries {n} and {other} swapped"),
                     &[leaf(n), leaf(other), first_hash(n), first_hash(other)],
                 )
             }
@@ -312,8 +316,8 @@ impl Shell {
                 ))
                 .await;
                 Change::found(
-                    format!("leaf {at} invented"),
-                    &[format!("leaf {at} "), format!("numbered {at},"), first_hash(LEAVES)],
+                    format!("log entry {at} invented"),
+                    &[format!("log entry {at} "), format!("numbered {at},"), first_hash(LEAVES)],
                 )
             }
             14 => {
@@ -353,11 +357,11 @@ impl Shell {
                 self.run(format!("DELETE FROM access_leaf WHERE n >= {keep}")).await;
                 self.run(format!("DELETE FROM access_hash WHERE idx >= {}", Frontier::stored_before(keep))).await;
                 if keep < SIGNED[5] {
-                    let names = [format!("has {keep} leaves, and a checkpoint was signed for {}", SIGNED[5])];
-                    return Change::found(format!("cut off after {keep} leaves"), &names);
+                    let names = [format!("has {keep} log entries, and a checkpoint was signed for {}", SIGNED[5])];
+                    return Change::found(format!("cut off after {keep} log entries"), &names);
                 }
                 let why = "nobody was ever shown that there were more: nothing was signed for them";
-                Change::harmless(format!("cut off after {keep} leaves"), why)
+                Change::harmless(format!("cut off after {keep} log entries"), why)
             }
         }
     }
@@ -410,7 +414,7 @@ async fn a_changed_byte_of_the_file_is_found_or_harmless_on_sqlite() {
                 found += 1;
                 // The message says what to do, or names the wrong leaf, hash, checkpoint or table.
                 let tells = [
-                    "leaf ",
+                    "log entry ",
                     "stored hash",
                     "leaves",
                     "checkpoint",

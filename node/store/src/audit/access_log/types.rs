@@ -54,37 +54,39 @@ impl Incarnation {
 /// A sign that something other than comity changed the log.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Tampering {
-    #[error("it has {size} leaves, and a checkpoint was signed for {checkpoint}")]
+    #[error("it has {size} log entries, and a checkpoint was signed for {checkpoint}")]
     Shorter { size: u64, checkpoint: u64 },
-    #[error("its first {size} leaves do not have the root of the checkpoint that was signed for them")]
+    #[error("its first {size} log entries do not have the root of the checkpoint that was signed for them")]
     Root { size: u64 },
     #[error("the checkpoint at {size} is not what was signed")]
     Checkpoint { size: u64 },
-    #[error("leaf {n} is missing")]
+    #[error("log entry {n} is missing")]
     MissingLeaf { n: u64 },
-    #[error("leaf {n} is not the one that was logged, or its stored hash was changed")]
+    #[error("log entry {n} is not the one that was logged, or its stored hash was changed")]
     Leaf { n: u64 },
-    #[error("leaf {n} would be found under something else than it says")]
+    #[error("log entry {n} would be found under something else than it says")]
     Found { n: u64 },
     #[error(
-        "a search would pass leaves by: what {leaves} of the first {stop} are found by is there; verifying the log names them"
+        "a search would pass log entries by: what {leaves} of the first {stop} are found by is there; verifying the \
+         log names them"
     )]
     Runs { leaves: u64, stop: u64 },
     #[error(
-        "the database has the {kind} `{name}`, which comity does not make: it could hide leaves whenever nobody verifies"
+        "the database has the {kind} `{name}`, which comity does not make: it could hide log entries whenever \
+         nobody verifies"
     )]
     Foreign { kind: String, name: String },
-    #[error("stored hash {index} is missing or not that of its leaves")]
+    #[error("stored hash {index} is missing or not that of its log entries")]
     StoredHash { index: u64 },
-    #[error("{table} has a row that is numbered {n}, where there is no leaf")]
+    #[error("{table} has a row that is numbered {n}, where there is no log entry")]
     Stray { table: &'static str, n: i64 },
     #[error("a search would miss something or find too much: {problem}")]
     Index { problem: String },
-    #[error("hashes, or what leaves are found by, are stored beyond the last leaf")]
+    #[error("hashes, or what log entries are found by, are stored beyond the last log entry")]
     BeyondLastLeaf,
-    #[error("leaves from {first} on are said to be archived, and no leaf says where")]
+    #[error("log entries from {first} on are said to be archived, and no log entry says where")]
     Segment { first: u64 },
-    #[error("incarnation {number} is not opened by the leaf that it is said to be opened by")]
+    #[error("incarnation {number} is not opened by the log entry that it is said to be opened by")]
     Incarnation { number: u64 },
     #[error("it was rewritten while the node was running")]
     Head,
@@ -98,7 +100,7 @@ pub enum AccessLogError {
     Unreadable(#[source] Arc<StoreError>),
     #[error("the access log is closed: the node is stopping")]
     Closed,
-    #[error("the system gave no random bytes for the leaf's salt")]
+    #[error("the system gave no random bytes for the log entry's salt")]
     Random,
     #[error("the access record has {bytes} bytes: at most {RECORD_MAX_BYTES}; touch fewer records at once")]
     TooLarge { bytes: usize },
@@ -115,7 +117,7 @@ pub enum AccessLogError {
          from a copy, put it back once more and remove national.db-wal and national.db-shm before the start: they belong to the file that was there"
     )]
     Tampered(#[from] Tampering),
-    #[error("{asked} is not in the access log's first {size} leaves")]
+    #[error("{asked} is not in the access log's first {size} log entries")]
     BeyondEnd {
         /// A leaf or a size.
         asked: u64,
@@ -211,8 +213,8 @@ impl WriteProblem {
             Self::ServerNotDurable => "its database has synchronous_commit, fsync or full_page_writes off",
             Self::ServerBlocked => "its database waits for a lock or for a synchronous standby",
             Self::ServerStalled => "its database has not finished a statement for 30 seconds",
-            Self::WentBack => "the national store went back in time",
-            Self::Taken => "another node has taken the national store",
+            Self::WentBack => "the national database went back in time",
+            Self::Taken => "another node has taken the national database",
             Self::Tampered => "it was changed by something else than this node",
             Self::Closed => "the node is stopping",
             Self::Other => "its database refuses",

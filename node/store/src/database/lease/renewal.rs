@@ -38,7 +38,7 @@ impl Lease {
                 Attempt::Held { expires } => expires,
             };
             match expired_before.replace(expires) {
-                None => tracing::info!("waiting until the lease of another node on the national store has ended"),
+                None => tracing::info!("waiting until the lease of another node on the national database has ended"),
                 // Only a renewal shows that the other node is alive.
                 Some(before) if before != expires && tokio::time::Instant::now() >= give_up => {
                     return Err(OpenError::Leased);
@@ -109,7 +109,7 @@ async fn renew(database: Database) {
             Err(StoreError::Interrupted) => return,
             Err(_) if database.lease().end().is_some() => return,
             // The server may answer again before the lease expires. If not, the next write fails.
-            Err(error) => tracing::warn!(%error, "the lease on the national store was not renewed"),
+            Err(error) => tracing::warn!(%error, "the lease on the national database was not renewed"),
         }
     }
 }

@@ -59,22 +59,23 @@ impl fmt::Debug for KeyFile {
 /// Why the store's key cannot be read or written.
 #[derive(Debug, thiserror::Error)]
 pub enum KeyFileError {
-    #[error("store key {path}: {source}")]
+    #[error("database key {path}: {source}")]
     File { path: PathBuf, source: io::Error },
-    #[error("store key {path}: mode {mode:o}, others may read it: chmod 600 it")]
+    #[error("database key {path}: mode {mode:o}, others may read it: chmod 600 it")]
     Readable { path: PathBuf, mode: u32 },
-    #[error("store key {path}: expected {FORMAT} and one or two lines of 64 hexadecimal digits")]
+    #[error("database key {path}: expected {FORMAT} and one or two lines of 64 hexadecimal digits")]
     Format { path: PathBuf },
-    #[error("store key {path} is missing, and this store was sealed with it: put it back from where it is kept")]
+    #[error("database key {path} is missing, and this database was sealed with it: put it back from where it is kept")]
     Missing { path: PathBuf },
-    #[error("store key {path} is not the one that this store was sealed with: put the right one back")]
+    #[error("database key {path} is not the one that this database was sealed with: put the right one back")]
     Other { path: PathBuf },
     #[error(
-        "store key {path} and the backup have more than two keys together: move this file away, and keep it until the node serves"
+        "database key {path} and the backup have more than two keys together: move this file away, and keep it until \
+         the node serves"
     )]
     TooMany { path: PathBuf },
     #[error(
-        "store key {path} is a systemd credential, which is read-only. To replace it, root runs `comity-node seal \
+        "database key {path} is a systemd credential, which is read-only. To replace it, root runs `comity-node seal \
          --new-store-key`. To restore a backup with an earlier key, root first runs `comity-node seal --undo`"
     )]
     Credential { path: PathBuf },

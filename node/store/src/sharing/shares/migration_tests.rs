@@ -91,7 +91,7 @@ async fn the_saved_stores_give_the_same_rows_on_postgres() {
     for name in SAVED_RUNS {
         let test = TestStore::at_server(Some(need(Need::Postgres))).await;
         test.store.close().await;
-        let StoreLocation::Server(options) = &test.location else { panic!("the store is a file") };
+        let StoreLocation::Server(options) = &test.location else { panic!("the database is a file") };
         test.tamper(
             "DO $$ DECLARE own TEXT := current_schema(); BEGIN
             EXECUTE format('DROP SCHEMA %I CASCADE; CREATE SCHEMA %I', own, own); END $$",

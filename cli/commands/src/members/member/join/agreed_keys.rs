@@ -16,7 +16,8 @@ pub(super) fn ensure_here(invitation: &Invitation, member: MemberId, folders: &F
     let known = invitation.list.state.roster().get(member).filter(|standing| standing.status != MemberStatus::Expelled);
     let Some(known) = known.filter(|_| !folder.join(MEMBER_FILE).exists()) else { return Ok(()) };
     let message = format!(
-        "{member} is {} in this federation, and its keys are not in {}: nothing was created, because the members must accept new keys first",
+        "{member} is {} in this coalition, and its keys are not in {}: nothing was created, because the members must \
+         accept new keys first",
         known.status,
         folder.display()
     );
@@ -24,7 +25,7 @@ pub(super) fn ensure_here(invitation: &Invitation, member: MemberId, folders: &F
         "comity-node setup --replace INVITE".to_owned()
     } else {
         format!(
-            "comity pki init --member {member} --dir new, and another member's operator runs  comity member \
+            "comity pki init --member {member} --dir new, and another member's desk officer runs  comity member \
              replace-keys {member} new/{}/{MEMBER_FILE} --next-incarnation --statement TEXT",
             member.to_lowercase()
         )

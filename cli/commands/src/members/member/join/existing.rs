@@ -37,7 +37,7 @@ pub(super) fn ensure_fits(config: &Path, row: &RosterMember, incarnation: u32) -
     let found = table.get("incarnation").and_then(toml::Value::as_integer).unwrap_or(1);
     if found != i64::from(incarnation) {
         let message = format!(
-            "{}: it is for node {found} of {}, but the roster has node {incarnation}",
+            "{}: it is for node {found} of {}, but the member list has node {incarnation}",
             config.display(),
             row.member
         );

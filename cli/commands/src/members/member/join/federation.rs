@@ -41,7 +41,7 @@ impl Federation {
         }
         let genesis_bytes = comity_system::file::read_bounded(path, Genesis::MAX_BYTES as u64)?;
         let genesis = Genesis::from_bytes(&genesis_bytes).map_err(|violations| {
-            Failure::error(format!("{}: not a genesis file", path.display())).fields(&violations)
+            Failure::error(format!("{}: not a founding file", path.display())).fields(&violations)
         })?;
         compare(session, &genesis, None, trust.federation)?;
         Ok(Self { genesis: Arc::new(genesis), genesis_bytes, invitation: None })
@@ -86,5 +86,5 @@ fn compare(
             invited.unwrap_or_default(),
         ));
     }
-    federation_name::confirm(session, genesis, invitation.map_or("the genesis", |_| "the invitation"), expected)
+    federation_name::confirm(session, genesis, invitation.map_or("the founding file", |_| "the invitation"), expected)
 }

@@ -48,8 +48,8 @@ pub(super) fn write_all(
     }
     if status.is_in_roster && !row.voting && !options.founder {
         session.output.note(&format!(
-            "warning: {} is in the roster already. If its node is set up in another folder, do not start this second, empty one: repeat this \
-             with --dir and the folder of its {CONFIG_FILE}",
+            "warning: {} is in the member list already. If its node is set up in another folder, do not start this \
+             second, empty one: repeat this with --dir and the folder of its {CONFIG_FILE}",
             row.member
         ));
     }

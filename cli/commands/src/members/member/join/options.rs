@@ -12,7 +12,7 @@ use crate::members::pki::PassphraseOptions;
 
 #[derive(Debug, Clone, Args)]
 pub(crate) struct JoinOptions {
-    /// The invitation, made by `comity member invite`; with --founder, the genesis
+    /// The invitation, made by `comity member invite`; with --founder, the founding file
     pub(super) invite: PathBuf,
     /// The code of the member that joins
     #[arg(long, value_name = "CODE")]
@@ -35,7 +35,7 @@ pub(crate) struct JoinOptions {
     /// How long new certificates are valid; the node's at least 30 days [default: 7 for people, 90 for browsers]
     #[arg(long, value_parser = clap::value_parser!(u32).range(1..=365), value_name = "N")]
     pub(super) days: Option<u32>,
-    /// The first 32 digits of the federation's name, as you received it through a separate channel [default:
+    /// The first 32 digits of the founding file's fingerprint, as you received it through a separate channel [default:
     /// you are asked]
     #[arg(long, value_name = "HEX")]
     pub(super) federation: Option<String>,
@@ -51,7 +51,7 @@ pub(crate) struct JoinOptions {
     /// It is needed, except to give a recipient's node a newer list
     #[arg(long, value_name = "DIR")]
     pub(super) keys: Option<PathBuf>,
-    /// The member is in the genesis, with the keys that `comity pki init` made, and its node has never run
+    /// The member is in the founding file, with the keys that `comity pki init` made, and its node has never run
     #[arg(long, requires = "keys")]
     pub(super) founder: bool,
     /// A root certificate of the ministry's own PKI, instead of a new authority; may be repeated
@@ -65,8 +65,8 @@ pub(crate) struct JoinOptions {
     /// The trust domain of its people and nodes [default: jp.comity.example for JP]
     #[arg(long, value_name = "DOMAIN")]
     pub(super) trust_domain: Option<TrustDomain>,
-    /// The highest tier that its node is accredited for. It cannot be changed later [default: you are asked; without a
-    /// terminal, restricted]
+    /// The highest classification level that its node is accredited for. It cannot be changed later [default: you are
+    /// asked; without a terminal, restricted]
     #[arg(long, value_name = "TIER")]
     pub(super) ceiling: Option<Tier>,
     /// Join as a recipient, which receives records and has no vote. Its node learns the members from the invitation,

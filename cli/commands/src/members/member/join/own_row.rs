@@ -67,15 +67,15 @@ pub(super) fn founder(
         **row == RosterMember { endpoint: row.endpoint.clone(), implements: row.implements.clone(), ..own.clone() }
     });
     let Some(row) = row else {
-        let message = format!("the genesis does not have {member} as it is in {}; nothing was written", path.display());
+        let message =
+            format!("the founding file does not have {member} as it is in {}; nothing was written", path.display());
         return Err(Failure::new(Exit::Conflict, message)
-            .next("send that file to the founder who writes the genesis, and ask for a new one"));
+            .next("send that file to the founder who writes the founding file, and ask for a new one"));
     };
     if let Some(given) = options.endpoint.as_ref().filter(|given| **given != row.endpoint) {
-        let message = format!("the genesis has the node of {member} at {}, not at {given}", row.endpoint);
-        return Err(
-            Failure::new(Exit::Conflict, message).next("repeat this without --endpoint, or ask for a new genesis")
-        );
+        let message = format!("the founding file has the node of {member} at {}, not at {given}", row.endpoint);
+        return Err(Failure::new(Exit::Conflict, message)
+            .next("repeat this without --endpoint, or ask for a new founding file"));
     }
     if *row != own {
         save(row, folder)?;
@@ -164,7 +164,7 @@ fn check_roster(invitation: &Invitation, row: &RosterMember) -> Result<RosterSta
                 Failure::new(Exit::Conflict, message).next(format!("comity member join ... --endpoint {there}"))
             );
         }
-        let message = format!("{member} is {} in this federation, with different keys", standing.status);
+        let message = format!("{member} is {} in this coalition, with different keys", standing.status);
         return Err(Failure::new(Exit::Conflict, message).next(format!(
             "ask a member for  comity member replace-keys {member} {MEMBER_FILE} --next-incarnation --statement TEXT, and once it \
              is adopted for a new invitation"

@@ -63,7 +63,7 @@ pub(super) fn show(
     session.output.show(&view, |style| {
         let mut page = Page::new(style);
         page.heading(&format!("{} joins {}", view.member, view.name));
-        page.field("federation", &view.federation);
+        page.field("coalition", &view.federation);
         if let Some(commands) = &view.commands {
             page.field(
                 "list",
@@ -93,7 +93,7 @@ pub(super) fn show(
     }
     if let Some(invitation) = invitation.filter(|_| !view.in_roster) {
         steps.push(format!(
-            "send {} to {}, whose operator runs  comity member admit {MEMBER_FILE} --statement TEXT",
+            "send {} to {}, whose desk officer runs  comity member admit {MEMBER_FILE} --statement TEXT",
             view.member_file, invitation.inviter.member
         ));
     }

@@ -12,7 +12,7 @@ use crate::members::pki::PassphraseOptions;
 #[derive(Debug, Clone, Args)]
 pub(crate) struct ReplaceNodeOptions {
     /// An invitation that another member made today with `comity member invite`; it has this member's current entry in
-    /// the roster
+    /// the member list
     pub(super) invite: PathBuf,
     /// The code of the member whose node is lost
     #[arg(long, value_name = "CODE")]
@@ -20,7 +20,7 @@ pub(crate) struct ReplaceNodeOptions {
     /// The member's recovery key, mode 0600 [default: the one in the folder of --keys]
     #[arg(long, required_unless_present = "keys", value_name = "FILE")]
     pub(super) recovery_key: Option<PathBuf>,
-    /// The first 32 digits of the federation's name, as you received it through a separate channel [default:
+    /// The first 32 digits of the founding file's fingerprint, as you received it through a separate channel [default:
     /// you are asked]
     #[arg(long, value_name = "HEX")]
     pub(super) federation: Option<String>,

@@ -1,4 +1,4 @@
-//! `docs/warnings.md` has every warning in both languages, with the same invented arguments for all.
+//! `docs/reference/warnings.md` has every warning in both languages, with the same invented arguments for all.
 
 use comity_core::approvals::approval::ApprovalWarning;
 use comity_core::list::BallotOutcome;
@@ -93,7 +93,7 @@ fn all_warnings(language: Language) -> String {
 #[test]
 fn the_page_of_warnings_has_each() {
     let rows = all_warnings(Language::English);
-    comity_testkit::assert_generated("warnings.md", &format!("\n| code | warning |\n|---|---|\n{rows}"));
+    comity_testkit::assert_generated("reference/warnings.md", &format!("\n| code | warning |\n|---|---|\n{rows}"));
 }
 
 #[test]

@@ -8,7 +8,7 @@ texts! { pub(super) struct Words {
         "{} figure déjà sur la liste, sous le numéro {}. S’il s’agit de la même, modifiez plutôt cette inscription.";
     tabled: "A ballot on {} is open. If that is the same subject, only one of the two should be adopted.",
         "Un scrutin concernant {} est en cours. S’il s’agit de la même, un seul des deux devrait être adopté.";
-    same: "Compare it with item {} ({}) of this batch, and strike one out if they are the same.",
+    same: "Compare it with item {} ({}) of this batch, and exclude one if they are the same.",
         "Comparez-la à l’élément {} ({}) de ce lot, et écartez l’un des deux s’il s’agit de la même.";
     secret: "The public text has wording from the assessment or the sources",
         "Le texte public reprend des mots de l’évaluation ou des sources";
@@ -16,14 +16,14 @@ texts! { pub(super) struct Words {
         "Tous les États liraient {}. Vérifiez que cela ne révèle aucune source.";
     higher: "The draft has a higher marking than most",
         "Le projet porte un marquage plus élevé que la plupart des autres";
-    higher_marking: "It is marked {}. Strike it out unless all states may read its public text.",
+    higher_marking: "It is marked {}. Exclude it unless all states may read its public text.",
         "Il est marqué {}. Écartez-le, sauf si tous les États peuvent en lire le texte public.";
     left_out: "An earlier selection left it out for that reason, so check that it was added on purpose.",
         "Une sélection précédente l’a exclu pour ce motif : vérifiez qu’il a été ajouté à dessein.";
     other_author: "The requester did not write this draft", "Le demandeur n’a pas rédigé ce projet";
     ask_author: "Ask its author, {}, whether it is ready to be tabled.",
         "Demandez à son auteur, {}, s’il est prêt à être déposé.";
-    struck: "An approver struck this draft out of an earlier batch",
+    struck: "An approver excluded this draft from an earlier batch",
         "Un approbateur a écarté ce projet d’un lot précédent";
     not_edited: "It has not been edited since, so that objection may still hold.",
         "Il n’a pas été modifié depuis : l’objection vaut peut-être encore.";
@@ -277,8 +277,8 @@ texts! { pub(super) struct Words {
     request_again: "The text has changed since the request, and needs a new one.",
         "Le texte a changé depuis la demande, qui doit être renouvelée.";
     closed: "The ballot has closed. {}", "Le scrutin est clos. {}";
-    voted: "Your state has cast another vote since the request. An operator can correct that vote.",
-        "Votre État a émis un autre vote depuis la demande. Un opérateur peut le corriger.";
+    voted: "Your state has cast another vote since the request. A desk officer can correct that vote.",
+        "Votre État a émis un autre vote depuis la demande. Un rédacteur peut le corriger.";
     unknown: "Your node gives a warning that this program does not know",
         "Votre nœud émet un avertissement inconnu de ce programme";
     see: "See {}", "Voir {}";

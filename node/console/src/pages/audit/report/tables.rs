@@ -67,7 +67,7 @@ texts! { struct Words {
     change: "Change", "Modification";
     approved: "approved a change", "approbation d’une modification";
     why: "Reason", "Motif";
-    times: "How often", "Fréquence";
+    times: "How often", "Nombre";
     keys: "Keys", "Clés";
     when: "When", "Quand";
     finding: "Finding", "Constat";

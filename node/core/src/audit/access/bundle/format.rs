@@ -35,7 +35,7 @@ pub enum InvalidBundle {
     #[error("checkpoint: {0}")]
     Checkpoint(#[from] InvalidCheckpoint),
     /// The checkpoint is of fewer leaves than the bundle has, or of more than a log can have.
-    #[error("checkpoint: a log of {size} leaves does not hold leaves {first} to {last}")]
+    #[error("checkpoint: a log of {size} log entries does not hold log entries {first} to {last}")]
     Size {
         /// How many leaves the checkpoint covers.
         size: u64,
@@ -45,20 +45,22 @@ pub enum InvalidBundle {
         last: u64,
     },
     /// The bundle ends too early.
-    #[error("CUT SHORT: the bundle ends {}", match .leaf { Some(leaf) => format!("where leaf {leaf} or its proof should be"), None => "within its header".to_owned() })]
+    #[error("CUT SHORT: the bundle ends {}", match .leaf { Some(leaf) => format!("where log entry {leaf} or its proof \
+        should be"), None => "within its header".to_owned() })]
     Truncated {
         /// The leaf that is missing. `None` if the header is not complete.
         leaf: Option<u64>,
     },
     /// There are bytes after the end.
-    #[error("something follows after the last leaf, {last}: expected the end of the file")]
+    #[error("something follows after the last log entry, {last}: expected the end of the file")]
     Trailing {
         /// The last leaf in the header.
         last: u64,
     },
     /// A length is too large.
     #[error(
-        "leaf {leaf}: its length says {bytes} bytes, expected 32 of salt and at most {RECORD_MAX_BYTES} of record and annex"
+        "log entry {leaf}: its length says {bytes} bytes, expected 32 of salt and at most {RECORD_MAX_BYTES} of \
+         record and annex"
     )]
     Length {
         leaf: u64,
@@ -66,10 +68,10 @@ pub enum InvalidBundle {
         bytes: u64,
     },
     /// A leaf is missing from the sequence.
-    #[error("REMOVAL: leaf {expected} is missing: leaf {found} comes in its place")]
+    #[error("REMOVAL: log entry {expected} is missing: log entry {found} comes in its place")]
     Missing { expected: u64, found: u64 },
     /// A selected leaf is out of order, repeated, or outside the range of the header.
-    #[error("leaf {found} does not come after {after}, or is not one of those that the header names")]
+    #[error("log entry {found} does not come after {after}, or is not one of those that the header names")]
     Order {
         /// The leaf before it, or the first that is allowed.
         after: u64,
@@ -77,7 +79,7 @@ pub enum InvalidBundle {
         found: u64,
     },
     /// A leaf does not have the hash beside it.
-    #[error("EDIT: leaf {leaf} was changed: its hash is {found}, but the recorded hash is {expected}")]
+    #[error("EDIT: log entry {leaf} was changed: its hash is {found}, but the recorded hash is {expected}")]
     Edited {
         leaf: u64,
         /// The hash of the leaf.
@@ -87,7 +89,8 @@ pub enum InvalidBundle {
     },
     /// Leaves and the hashes beside them agree, but the signed root is another.
     #[error(
-        "EDIT: one or more of the leaves {first} to {last} were changed, and their hashes with them: they are not those that the checkpoint covers"
+        "EDIT: one or more of the log entries {first} to {last} were changed, and their hashes with them: they are \
+         not those that the checkpoint covers"
     )]
     EditedAmong {
         /// The first leaf that may be changed.
@@ -96,20 +99,26 @@ pub enum InvalidBundle {
         last: u64,
     },
     /// A selected leaf is not in the log.
-    #[error("EDIT: leaf {leaf} is not leaf {leaf} of the log that was signed: its proof of inclusion does not hold")]
+    #[error(
+        "EDIT: log entry {leaf} is not log entry {leaf} of the log that was signed: its proof of inclusion \
+         does not hold"
+    )]
     NotIncluded { leaf: u64 },
     /// The annex of a leaf is not the one whose digest is in its record.
-    #[error("EDIT: leaf {leaf}: its annex is not the one that the record commits to")]
+    #[error("EDIT: log entry {leaf}: its annex is not the one that the record commits to")]
     Annex { leaf: u64 },
     /// A leaf has an annex although the bundle has none, or lacks it although the bundle has them.
-    #[error("leaf {leaf}: {}", if *.has { "it has an annex that its record does not commit to, or that the header says is withheld" } else { "REMOVAL: its annex is missing, and the header says that annexes are in the bundle" })]
+    #[error("log entry {leaf}: {}", if *.has { "it has an annex that its record does not commit to, or that the \
+        header says is withheld" } else { "REMOVAL: its annex is missing, and the header says that annexes are in \
+        the bundle" })]
     AnnexPresence { leaf: u64, has: bool },
     /// A leaf is not a valid access record.
-    #[error("leaf {leaf}: {problem}")]
+    #[error("log entry {leaf}: {problem}")]
     Record { leaf: u64, problem: String },
     /// The proof for an earlier checkpoint is wrong.
     #[error(
-        "the log that was signed does not continue the one of {size} leaves that the header names: the proof does not hold"
+        "the log that was signed does not continue the one of {size} log entries that the header names: the proof \
+         does not hold"
     )]
     Older {
         /// The size of the earlier checkpoint.

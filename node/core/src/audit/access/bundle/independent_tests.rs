@@ -1,4 +1,4 @@
-//! A second verifier, written only from `docs/access-bundle.md`: it has its own parser, and uses ct-merkle for the trees and ed25519-dalek
+//! A second verifier, written only from `docs/spec/access-bundle.md`: it has its own parser, and uses ct-merkle for the trees and ed25519-dalek
 //! for the signatures. It uses nothing from this crate's bundles, trees or checkpoints.
 
 use base64::Engine as _;

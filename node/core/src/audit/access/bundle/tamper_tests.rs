@@ -21,7 +21,7 @@ fn verify(federation: &Federation, bytes: &[u8]) -> Result<Proof, String> {
     verifier.push(bytes, |leaf| leaves.push((leaf.number, leaf.to_leaf()))).map_err(named)?;
     let proven = verifier.finish().map_err(named)?;
     if proven.header.federation != federation.genesis.federation() {
-        return Err("of another federation".into());
+        return Err("of another coalition".into());
     }
     let attested = LogRoster::of_genesis(&federation.genesis).attest(&proven.header.note).map_err(|e| e.to_string())?;
     Ok(Proof { attested, proven, leaves })
@@ -190,7 +190,7 @@ fn a_thousand_places(shape: Shape) {
         match (verify(&victim.federation, &bytes), leaf) {
             // Only the period in the header and additional signatures can differ.
             (Ok(after), leaf) => {
-                prop_assert_eq!(leaf, None, "a changed leaf was taken");
+                prop_assert_eq!(leaf, None, "a changed log entry was taken");
                 prop_assert!(
                     matches!(tamper, Tamper::Change(_) | Tamper::Delete | Tamper::Insert(_)),
                     "{:?} was not found",
@@ -201,7 +201,7 @@ fn a_thousand_places(shape: Shape) {
             }
             (Err(problem), Some(leaf)) => {
                 let names = problem.starts_with(&format!("Some(({leaf}, {leaf}))"));
-                prop_assert!(names, "leaf {} is not named: {}", leaf, problem);
+                prop_assert!(names, "log entry {} is not named: {}", leaf, problem);
             }
             (Err(_), None) => {}
         }

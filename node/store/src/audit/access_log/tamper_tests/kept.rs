@@ -52,9 +52,10 @@ async fn change(shell: &mut Shell, random: &mut SeededRandom) -> Change {
     };
     let (first, end) = SEGMENTS[random.below(4) as usize];
     let (number, leaf) = OPENED[random.below(4) as usize];
-    let segment = |first: u64| format!("leaves from {first} on");
+    let segment = |first: u64| format!("log entries from {first} on");
     // Leaves that began an incarnation are never archived, so the next one would be missing.
-    let missing = |n: u64| format!("leaf {} is missing", n + u64::from(OPENED.iter().any(|(_, opens)| *opens == n)));
+    let missing =
+        |n: u64| format!("log entry {} is missing", n + u64::from(OPENED.iter().any(|(_, opens)| *opens == n)));
     let incarnation = |number: u64| format!("incarnation {number} ");
     match random.below(11) {
         0 => {

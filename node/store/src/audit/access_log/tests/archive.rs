@@ -38,7 +38,7 @@ async fn archiving_leaves_changes_no_proof() {
     for (first, end) in [(1, 9), (0, 0), (0, 43), (0, before.size), (0, before.size + 9)] {
         assert!(log.archive(said(segment(first, end))).await.is_err(), "{first} to {end}");
     }
-    assert_eq!(log.head(), before, "no leaf names what is not archived");
+    assert_eq!(log.head(), before, "no log entry names what is not archived");
     for (first, end) in [(0, 9), (9, 42)] {
         log.archive(said(segment(first, end))).await.unwrap();
     }
@@ -97,7 +97,7 @@ async fn archiving_during_a_check_is_not_reported_as_tampering() {
     let mut said = Some(said);
     let archive = |checked, _| {
         if let Some(said) = said.take() {
-            assert!(checked < 1_100, "leaves that are not checked yet are archived");
+            assert!(checked < 1_100, "log entries that are not checked yet are archived");
             let archived = log.archive(said);
             tokio::task::block_in_place(|| tokio::runtime::Handle::current().block_on(archived)).unwrap();
         }
