@@ -60,7 +60,7 @@
   let choices = 0;
   picker.addEventListener("change", async () => {
     const file = picker.files[0], choice = ++choices;
-    fill({ sha256: "", bytes: "", file_name: "" });
+    fill({ sha256: "", bytes: "" });
     progress.hidden = !file;
     progress.value = 0;
     status.textContent = file ? box.dataset.reading : "";
@@ -73,7 +73,7 @@
     if (choice !== choices) return;
     progress.hidden = true;
     status.textContent = digest ? box.dataset.read : box.dataset.failed;
-    if (digest) fill({ sha256: digest, bytes: file.size, file_name: file.name });
+    if (digest) fill({ sha256: digest, bytes: file.size });
   });
   picker.form.addEventListener("submit", (event) => {
     if (progress.hidden) return;

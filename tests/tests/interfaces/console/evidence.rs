@@ -105,7 +105,10 @@ async fn a_file_reaches_the_partners_register_with_its_case_under_one_approval()
     browser.choose_file("input[type='file']", setup.file("tape.wav", "a recording").as_ref()).unwrap();
     wait_until_blocking("the hash", || browser.find("document.querySelector('[name=sha256]').value").unwrap() != "");
     browser.fill("input[value='recording']", "").unwrap();
-    assert!(send(browser).contains("Registered: tape.wav"));
+    let refused = send(browser);
+    assert!(refused.contains("Enter a title") && !refused.contains("tape.wav"), "{refused}");
+    browser.fill("input[name='title']", "The call").unwrap();
+    assert!(send(browser).contains("Registered: The call"));
     browser.set_scripts(false).unwrap();
     let reference = path(browser);
     follow(browser, "/attach");
@@ -137,13 +140,13 @@ async fn a_file_reaches_the_partners_register_with_its_case_under_one_approval()
     assert!(answer(browser, "approvals", "yes").contains("Approved and carried out"));
     look(browser, &axe, address, "/evidence", "evidence-register");
     let filtered = visitor.get("/evidence?filter=germany").text;
-    assert!(filtered.contains("tape.wav") && !filtered.contains("Stays at home"), "{filtered}");
+    assert!(filtered.contains("The call") && !filtered.contains("Stays at home"), "{filtered}");
 
     visitor.act_as("de-operator-desk-1");
     shown(&visitor, &reference, "The quiet title").await;
     act_as(browser, &visitor, "de-operator-desk-1");
     browser.click("header a[href='/evidence']").unwrap();
-    assert!(text(browser).contains("tape.wav") && !text(browser).contains("Stays at home"), "{}", text(browser));
+    assert!(text(browser).contains("The call") && !text(browser).contains("Stays at home"), "{}", text(browser));
     assert_eq!(visitor.get(&format!("{reference}/edit")).status, 404);
     browser.open(&format!("http://{address}/evidence/new?about={proposal}")).unwrap();
     assert_eq!(browser.find("document.title").unwrap(), "Register evidence – Germany – comity");

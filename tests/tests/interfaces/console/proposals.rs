@@ -145,7 +145,7 @@ async fn evidence_is_registered_by_its_hash_and_its_file_is_not_stored() {
     }
 
     // Windows writes hashes in capitals.
-    let file = format!("sha256={}&bytes={}&file_name=tape.wav", sha256.to_uppercase(), content.len());
+    let file = format!("sha256={}&bytes={}&title=tape.wav", sha256.to_uppercase(), content.len());
     let sent = visitor.send(&page, &format!("{marking}&{file}&material=recording&holder=The+service"));
     assert_eq!(sent.status, 200, "{}", sent.text);
     let shown = visitor.get(&format!("/proposals/{proposal}")).text;

@@ -250,8 +250,9 @@ async fn two_people_draft_and_approve_in_browsers_with_p12_files() {
     });
     assert_eq!(browser.accessibility_violations(&axe).unwrap(), Vec::<String>::new());
     browser.fill("input[name='material'][value='recording']", "").unwrap();
+    browser.fill("input[name='title']", "The call").unwrap();
     let said = send(browser);
-    assert!(said.contains("Registered: ") && said.contains("tape.wav"), "{said}");
+    assert!(said.contains("Registered: The call"), "{said}");
     let listed = setup.ok("FR", Operator, &["evidence", "list"]).await;
     let shown = setup.ok("FR", Operator, &["evidence", "show", listed["records"][0]["id"].as_str().unwrap()]).await;
     assert_eq!(

@@ -3,7 +3,6 @@
 use askama::Template;
 use comity_client::answer::Record;
 use comity_core::records::document::{Document, Evidence, LinkTarget};
-use comity_core::records::proposal::Proposal;
 use comity_core::values::canonical::{Hex32, SafeInt};
 use comity_core::{Marking, Role, Tier};
 
@@ -27,14 +26,14 @@ texts! { pub(super) struct Words {
     sha256: "Fingerprint (SHA-256)", "Empreinte (SHA-256)";
     sha256_hint: "64 characters. Whoever holds the file can give it to you. On Windows, Get-FileHash shows it.", "64 caractères. Le détenteur du fichier peut vous la communiquer. Sous Windows, Get-FileHash l’affiche.";
     bytes: "Size in bytes (optional)", "Taille en octets (facultatif)";
-    file_name: "File name (optional)", "Nom du fichier (facultatif)";
-    name_hint: "For example, “Intercepted call of 4 April 2017”. If you leave this blank, the file name is used.", "Par exemple « Appel intercepté du 4 avril 2017 ». À défaut, le nom du fichier est utilisé.";
+    name_hint: "For example, “Intercepted call of 4 April 2017”. Partners read the title, so name no source.",
+        "Par exemple « Appel intercepté du 4 avril 2017 ». Les partenaires le lisent : n’y nommez aucune source.";
     marking: "Marking", "Marquage";
     sentence: "this registers the reference in your ministry. No other state can see it until you share it.", "ceci enregistre la référence dans votre ministère. Aucun autre État ne peut la voir tant que vous ne l’avez pas partagée.";
     send: "Register the evidence", "Enregistrer l’élément de preuve";
     no_sha256: "Choose the file, or enter its fingerprint: 64 characters, using only 0 to 9 and a to f.", "Choisissez le fichier ou saisissez son empreinte : 64 caractères, de 0 à 9 et de a à f.";
     no_bytes: "Enter a whole number, such as 1048576, or leave this blank.", "Saisissez un nombre entier, par exemple 1048576, ou laissez ce champ vide.";
-    no_title: "Enter a title or a file name.", "Saisissez un intitulé ou un nom de fichier.";
+    no_title: "Enter a title.", "Saisissez un intitulé.";
     no_material: "Select the type of material.", "Sélectionnez le type de pièce.";
     title: "Register evidence", "Enregistrer un élément de preuve";
     registered: "Attach evidence that is already registered", "Rattacher une preuve déjà enregistrée";
@@ -88,11 +87,7 @@ pub(super) async fn show(context: &RequestContext) -> Result<PageContent, Proble
         labels,
         target: target.iter().map(|it| it.link.to_string()).collect(),
         form: context.form(),
-        file: vec![
-            context.field("sha256", words.sha256).hint(words.sha256_hint),
-            context.field("bytes", words.bytes),
-            context.field("file_name", words.file_name),
-        ],
+        file: vec![context.field("sha256", words.sha256).hint(words.sha256_hint), context.field("bytes", words.bytes)],
         about: vec![
             context.field("title", labels.name).hint(words.name_hint),
             context.field("description", labels.description).rows(4),
@@ -125,8 +120,9 @@ pub(super) async fn send(context: &RequestContext) -> Result<Done, Problem> {
 fn evidence(context: &RequestContext, target: Option<Target>, marking: Marking) -> Result<Evidence, Problem> {
     let words = Words::of(context.language);
     let text = |name: &str| Some(context.typed(name).to_owned()).filter(|text| !text.is_empty());
-    let file_name = text("file_name").map(|name| name.chars().take(Proposal::TITLE_MAX_CHARS).collect());
-    let (title, material) = (text("title").or(file_name), context.typed("material").parse().ok());
+    // The file's name never stands in for the title, because it can name a source, and partners read the title.
+    let title = text("title");
+    let material = context.typed("material").parse().ok();
     let sha256 = without_separators(context.typed("sha256")).to_ascii_lowercase().parse::<Hex32>().ok();
     let bytes = text("bytes").map(|bytes| without_separators(&bytes).parse().ok().and_then(SafeInt::new));
     let checks = [
