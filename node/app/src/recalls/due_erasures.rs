@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use comity_core::approvals::action::BulkErasure;
 use comity_core::approvals::outcome::Outcome;
-use comity_core::audit::access::{APPROVER_PREFIX, AccessedResource, RECORD_ERASED};
+use comity_core::audit::access::{APPROVER_PREFIX, AccessRecord, AccessedResource, BEGIN_PREFIX, RECORD_ERASED};
 use comity_core::personal_data::erased_record::ErasedRecord;
 use comity_core::personal_data::erasure::{ErasureObstacle, ErasureResidue};
 use comity_core::records::document::Recall;
@@ -19,11 +19,11 @@ use comity_core::{Marking, RecordId, SpiffeId, VersionId};
 use comity_store::approvals::{Approval, StoredOutcome};
 use comity_store::notes::NoteKind;
 use comity_store::records::StoredRecord;
-use futures::future::join_all;
 use serde::{Deserialize, Serialize};
 use tokio_util::sync::CancellationToken;
 
 use crate::error::{AppError, InternalError};
+use crate::fresh;
 use crate::recalls::many_erasures::{each_once, passes};
 use crate::recalls::uses::{PossibleUses, UsesFor};
 use crate::recalls::{Recalls, UNREACHABLE_AFTER_SECONDS};
@@ -31,6 +31,8 @@ use crate::records::notes::stored::Note;
 
 /// The least time between two looks at the erasures that wait.
 const PAUSE: Duration = Duration::from_secs(1);
+/// The time until the next attempt after a failure. Each attempt can add a leaf to the access log.
+const PAUSE_AFTER_FAILURE: Duration = Duration::from_mins(1);
 /// The reason that is stored with each recall. The reason of the erasure stays in its approval.
 const RECALL_REASON: &str = "It is to be erased.";
 
@@ -146,7 +148,10 @@ impl Recalls {
                 match done {
                     Ok(()) if changes.changed().await.is_err() => return,
                     Ok(()) => {}
-                    Err(error) => tracing::error!(%error, "an approved erasure is not carried out yet: will retry"),
+                    Err(error) => {
+                        tracing::error!(%error, "an approved erasure is not carried out yet: will retry");
+                        tokio::time::sleep(PAUSE_AFTER_FAILURE).await;
+                    }
                 }
             }
         };
@@ -234,24 +239,30 @@ impl Recalls {
         Ok(steps)
     }
 
-    async fn erase_and_log(
+    /// Erases between two leaves, as a call does. After a crash, the first one tells auditors what may have been erased.
+    pub(super) async fn erase_and_log(
         &self,
         records: Vec<(ErasedRecord, VersionId)>,
         approver: &SpiffeId,
     ) -> Result<(), AppError> {
-        let ids: Vec<RecordId> = records.iter().map(|(erased, _)| erased.record).collect();
+        let request_id = hex::encode(fresh::bytes::<16>()?);
+        let leaf = |action: &str, ids: &[RecordId]| {
+            let touched = ids.iter().map(|&record| AccessedResource {
+                because: vec![format!("{APPROVER_PREFIX}{approver}")],
+                ..AccessedResource::record(record, None).by("erased")
+            });
+            AccessRecord {
+                touched: touched.collect(),
+                request_id: Some(request_id.clone()),
+                ..AccessRecord::new(comity_system::now(), "this node", action)
+            }
+        };
+        let mut ids: Vec<RecordId> = records.iter().map(|(erased, _)| erased.record).collect();
+        self.access_log.record_access(leaf(&format!("{BEGIN_PREFIX}{RECORD_ERASED}"), &ids)).await?;
         // The next step deals with a record that was edited, fetched or tabled just now.
         let refused = self.store.eraser().erase_all(records, comity_system::now()).await?;
-        let leaves = ids.into_iter().filter(|record| !refused.contains_key(record)).map(|record| {
-            let because = vec![format!("{APPROVER_PREFIX}{approver}")];
-            let touched = vec![AccessedResource { because, ..AccessedResource::record(record, None).by("erased") }];
-            self.access_log.record_own(RECORD_ERASED, "this node".to_owned(), None, touched)
-        });
-        // Leaves that are appended at the same time share a commit, so a crash can hardly come between them.
-        for appended in join_all(leaves).await {
-            appended?;
-        }
-        Ok(())
+        ids.retain(|record| !refused.contains_key(record));
+        Ok(self.access_log.record_access(leaf(RECORD_ERASED, &ids)).await?)
     }
 
     /// The erasures that are stopped, and those whose recall a party has not answered in the time that a node needs.

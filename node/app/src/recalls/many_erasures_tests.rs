@@ -1,8 +1,11 @@
+use comity_core::RecordKind;
 use comity_core::approvals::outcome::Outcome;
+use comity_core::audit::access::RECORD_ERASED;
 use comity_core::messages::task::{TaskKind, Tick};
 use comity_core::records::document::GrantDecision;
 use comity_core::testing::member;
 use comity_core::values::code::Code as _;
+use comity_store::audit::access_log::AccessFilter;
 
 use super::*;
 use crate::ApproverDecision;
@@ -55,6 +58,30 @@ async fn a_draft_goes_at_once_and_a_shared_record_when_its_partner_has_destroyed
     assert!(node.recalls.is_erased(record).await.unwrap());
     let payload = node.store.approvals().get(&id).await.unwrap().unwrap().payload;
     assert!(String::from_utf8(payload).unwrap().contains(REASON));
+}
+
+#[tokio::test]
+async fn the_access_log_names_the_records_before_they_are_erased() {
+    let node = node().await;
+    let leaves_about = async |record: RecordId| {
+        let filter = AccessFilter { resource: Some(record.to_string()), ..AccessFilter::default() };
+        let (newest_first, _) = node.access_log.access_records(&filter, None, 10).await.unwrap();
+        Vec::from_iter(newest_first.into_iter().rev().map(|(_, leaf)| leaf))
+    };
+    let drafts = [node.draft().await.id, node.draft().await.id];
+    approve(&node, &ask(&node, &drafts).await.unwrap()).await;
+    let [begin, end] = leaves_about(drafts[1]).await.try_into().unwrap();
+    assert_eq!((begin.begun_call(), end.action.as_str()), (Some(RECORD_ERASED), RECORD_ERASED));
+    assert!(begin.request_id.is_some() && begin.request_id == end.request_id);
+    assert_eq!(end.touched.len(), 2);
+
+    // The store fails for a record that it lacks, which stops the erasure where a crash could.
+    let unknown = crate::fresh::record(member("FR"), RecordKind::Proposal).unwrap();
+    let records = vec![(node.recalls.with_ballots(unknown), crate::fresh::version().unwrap())];
+    node.recalls.erase_and_log(records, &approver()).await.unwrap_err();
+    let [unfinished] = leaves_about(unknown).await.try_into().unwrap();
+    assert_eq!(unfinished.begun_call(), Some(RECORD_ERASED));
+    assert_ne!(unfinished.request_id, begin.request_id);
 }
 
 #[tokio::test]
