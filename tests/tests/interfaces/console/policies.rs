@@ -99,6 +99,7 @@ async fn a_blocked_question_is_delivered(setup: &Setup, visitor: &Visitor, propo
     visitor.act_as("de-operator-desk-1");
     let shown = visitor.get(&say).text;
     assert!(shown.contains(">Shared<") && !shown.contains(">Blocked<"), "{shown}");
+    assert_eq!(shown.matches("Withdraw this message").count(), 2, "also the one that was delivered: {shown}");
 }
 
 /// France's policy for Germany allows only proposals, so it blocks the reply.

@@ -47,7 +47,8 @@ pub(super) async fn status(context: &RequestContext, message: &Record) -> Result
         cells.push(Cell::tag(words.shared, Tone::Active).note(with));
     }
     cells.extend(blocked_tags(context, message).await);
-    if message.shared_with.is_empty() && context.person.role == Role::Operator {
+    // A message is a record of its own, so a partner keeps it when its proposal is withdrawn or recalled.
+    if context.person.role == Role::Operator {
         cells.push(Cell::link(words.withdraw, format!("/records/{}/withdraw", message.id)));
     }
     Ok(cells)
