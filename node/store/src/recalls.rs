@@ -234,6 +234,9 @@ async fn start(
     if record.is_some() {
         shares::apply_to_record(connection, sealer, about, |_| ShareEvent::Recalled).await?;
         rows::set_recalled(connection, about, at).await?;
+        for note in records::covering_notes::ending_with(connection, &[about].into()).await? {
+            records::withdraw(connection, sealer, erasures, note, at).await?;
+        }
     }
     if parties.is_empty() {
         // No party's row leads from the record to its recall, so this does.

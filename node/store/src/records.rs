@@ -1,6 +1,7 @@
 //! This member's own records with all their versions, their titles and markings, and their erasure.
 //! It mainly uses `database`, `encryption`, `sharing` and `restore`.
 
+pub(crate) mod covering_notes;
 mod ended_terms;
 pub(crate) mod erasing;
 pub mod feed_steps;
@@ -41,6 +42,7 @@ use self::revising::{Change, revise};
 use crate::boxed::boxed;
 use crate::database::{Connection, Database};
 use crate::encryption::seal::Sealer;
+use crate::error::StoreError;
 use crate::notes::{self, StoredNote};
 use crate::restore::erasure_journal::ErasureJournal;
 use crate::restore::taken_back;
@@ -214,16 +216,18 @@ impl Records {
         self.notified(result)
     }
 
-    /// Withdraws a record: every party that ever received it gets a retraction. Repeating the call changes nothing.
+    /// Withdraws a record with its covering notes: every party that ever received it gets a retraction. Repeating the
+    /// call changes nothing.
     ///
     /// # Errors
     /// There is no such record, it is being tabled, or the database failed.
     #[boxed]
     pub async fn withdraw(&self, id: RecordId, at: Timestamp) -> Result<StoredRecord, RecordError> {
         let (sealer, erasures) = (self.sealer.clone(), self.erasures.clone());
+        let notes = covering_notes::ending_with(&mut self.database.read().await?, &[id].into()).await?;
         let result = self
             .database
-            .changing([id])
+            .changing(notes.iter().copied().chain([id]))
             .write(move |connection| {
                 Box::pin(async move {
                     let found = rows::require(connection, &sealer, id).await?;
@@ -231,9 +235,9 @@ impl Records {
                         return Ok(found);
                     }
                     found.expect_no_tabling(None)?;
-                    taken_back::note(connection, &erasures, id, None).await?;
-                    rows::set_state(connection, id, RecordState::Withdrawn, at).await?;
-                    shares::apply_to_record(connection, &sealer, id, |_| ShareEvent::Withdrawn).await?;
+                    for record in notes.into_iter().chain([id]) {
+                        withdraw(connection, &sealer, &erasures, record, at).await?;
+                    }
                     rows::require(connection, &sealer, id).await
                 })
             })
@@ -282,6 +286,18 @@ async fn save_all(
         versions.insert(id, row.version);
     }
     Ok(versions)
+}
+
+pub(crate) async fn withdraw(
+    connection: &mut Connection,
+    sealer: &Sealer,
+    erasures: &ErasureJournal,
+    id: RecordId,
+    at: Timestamp,
+) -> Result<(), StoreError> {
+    taken_back::note(connection, erasures, id, None).await?;
+    rows::set_state(connection, id, RecordState::Withdrawn, at).await?;
+    shares::apply_to_record(connection, sealer, id, |_| ShareEvent::Withdrawn).await
 }
 
 /// Stores a new record within the caller's transaction.

@@ -16,7 +16,7 @@ use crate::error::StoreError;
 use crate::records::later_decisions::{self, LaterDecision};
 use crate::records::rows::{self, LostVersionState};
 use crate::records::types::{NewRecord, NewShare, RecordError, RecordState, StoredRecord};
-use crate::records::{Records, insert, lost_version};
+use crate::records::{Records, covering_notes, insert, lost_version};
 use crate::restore::erasure_journal::ErasureJournal;
 use crate::restore::taken_back;
 use crate::sharing::outbox::refused;
@@ -52,15 +52,17 @@ impl Records {
         select_in(&mut self.database.read().await?, select, None, &keys, "").await?.iter().map(pair_of).collect()
     }
 
-    /// Ends the shares and grants of records for one party, which gets a retraction of each that it has. If it is not
-    /// active and `may_hold_any`, it gets one of each.
+    /// Ends the shares and grants of records and their covering notes for one party, which gets a retraction of each
+    /// that it has. If it is not active and `may_hold_any`, it gets one of each.
     #[boxed]
     pub async fn take_back(
         &self,
         party: MemberId,
-        records: BTreeSet<RecordId>,
+        mut records: BTreeSet<RecordId>,
         may_hold_any: bool,
     ) -> Result<(), StoreError> {
+        let notes = covering_notes::ending_for_party(&mut self.database.read().await?, &records, party).await?;
+        records.extend(notes);
         let sealer = self.sealer.clone();
         let erasures = self.erasures.clone();
         let database = self.database.changing(records.iter().copied());
@@ -117,14 +119,19 @@ impl Records {
         new.iter().try_for_each(|new| self.ensure_ours(new))?;
         let sealer = self.sealer.clone();
         let erasures = self.erasures.clone();
+        let mut events = Vec::new();
+        for share in &shares {
+            let notes = covering_notes::returning_with(&mut self.database.read().await?, share).await?;
+            events.extend(notes.into_iter().map(|pair| (pair, ShareEvent::TakeBack { at: share.at, is_blind: false })));
+        }
         let shared = shares.iter().flat_map(|share| &share.records).map(|(record, _)| *record);
+        let shared = shared.chain(events.iter().map(|((note, _), _)| *note));
         let result = self
             .database
             .changing(new.iter().map(|new| new.id).chain(shared))
             .write(move |c| {
                 Box::pin(async move {
                     create_missing(c, &sealer, new).await?;
-                    let mut events = Vec::new();
                     for share in &shares {
                         mark_as_shared(c, &sealer, &erasures, share).await?;
                         events.extend(events_of(share, &annulled, approval, &erasures));

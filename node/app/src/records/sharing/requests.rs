@@ -75,13 +75,15 @@ impl RecordSharing {
         self.request_share(author, created, vec![about.originator()], None).await
     }
 
-    /// Stores new records, all or none, and returns them as a request names them.
+    /// Stores new records at one instant, all or none, and returns them as a request names them.
     pub(super) async fn create_all(
         &self,
         author: &SpiffeId,
         documents: Vec<Document>,
     ) -> Result<Vec<(RecordId, Option<VersionId>)>, AppError> {
+        let at = comity_system::now();
         let new = documents.into_iter().map(|document| self.editor.new_record(author, document));
+        let new = new.map(|record| record.map(|record| NewRecord { at, ..record }));
         let new: Vec<NewRecord> = new.collect::<Result<_, _>>()?;
         let created = new.iter().map(|record| (record.id, Some(record.version))).collect();
         self.store.records().save_all(new, Vec::new()).await?;
