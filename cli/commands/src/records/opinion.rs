@@ -2,7 +2,7 @@
 
 use clap::Subcommand;
 use clap::builder::NonEmptyStringValueParser;
-use comity_client::answer::{Record, ShareRequest};
+use comity_client::answer::{Record, RecordFilter, ShareRequest};
 use comity_core::records::document::{LinkTarget, Stance};
 use comity_core::{MemberId, RecordId, RecordKind, counted};
 use comity_offline::failure::Failure;
@@ -13,6 +13,8 @@ use crate::connection::refusal::CallContext;
 use crate::connection::session::Session;
 
 const KIND: RecordKind = RecordKind::Opinion;
+/// So many of a proposal's newest messages show who has written about it.
+const MESSAGES_MAX: usize = 1000;
 
 /// The verbs of `comity opinion`.
 #[derive(Debug, Clone, Subcommand)]
@@ -105,6 +107,15 @@ async fn reply(session: &mut Session<'_>, about: RecordId, to: Vec<MemberId>, te
         let failure = Failure::usage(format!("{about} is a partner's proposal, and only its originator replies"));
         return Err(failure.next("comity opinion give --help"));
     };
+    // A partner that the marking does not name can have the proposal by a release, and ask about it.
+    let filter = RecordFilter { about: Some(LinkTarget::Record(about)), ..RecordFilter::of_kind(KIND) };
+    let (messages, _) = Record::list(&node, &filter, MESSAGES_MAX).await.map_err(refused)?;
+    let has_written = |party: &MemberId| messages.iter().any(|message| message.originator == *party);
+    if let Some(party) = to.iter().find(|party| !proposal.marking.releasable_to.contains(party) && !has_written(party))
+    {
+        let problem = format!("the marking of {about} does not name {party}, and {party} has not written about it");
+        return Err(Failure::usage(problem).next(format!("comity proposal show {about}")));
+    }
     let reply = Record::create_reply(&node, about, &proposal, &to, text).await.map_err(refused)?;
     let request = ShareRequest::one(reply.id, Some(reply.etag), to);
     super::warn_of_hidden_records(session, &request.preview(&node).await.map_err(refused)?);
