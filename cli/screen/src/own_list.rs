@@ -41,10 +41,12 @@ fn read_own_list(file: &ListFile, now: Timestamp) -> Result<List, CustomersError
     let hints = Hints { encoding: file.encoding, ..Hints::default() };
     let mut rows = CustomerFile::open(&file.path, &[], &ColumnMap::default(), &hints, &Progress::default())?;
     let (mut subjects, mut problems, mut left_out) = (Vec::new(), BTreeMap::new(), 0);
+    let mut with_names = BTreeSet::new();
     let without_lists = Screener::new(Vec::new());
     for row in rows.by_ref() {
         let row = row?.customer();
         let is_missed = row.may_name_somebody();
+        with_names.extend(row.columns_with_names().map(|column| (column.header.clone(), column.title().to_owned())));
         let CustomerRow { id, reference, sheet, row, parties, cells, unread, doubt, .. } = row;
         let id = reference.or(id);
         let sheet = sheet.map(|(sheet, _)| format!(" of sheet {sheet}")).unwrap_or_default();
@@ -101,9 +103,14 @@ fn read_own_list(file: &ListFile, now: Timestamp) -> Result<List, CustomersError
     });
     let unread =
         summary.left_out.iter().map(|it| format!("not read: {}. Names need a header such as `name`", it.place()));
-    // A list's other columns say why somebody is on it. They are no gap, but may hold names.
-    let unknown = Vec::from_iter(summary.unknown_headers.into_iter().filter(|it| Field::of_header(it).is_none()));
-    let unknown = (!unknown.is_empty()).then(|| format!("columns that are not read: {}", unknown.join(", ")));
+    // A column of reasons or notes is no gap. An unknown one that seems to have names may list somebody.
+    let is_unknown = |header: &String| summary.unknown_headers.contains(header) && Field::of_header(header).is_none();
+    let unknown: Vec<String> = with_names
+        .iter()
+        .filter(|(header, _)| header.is_empty() || is_unknown(header))
+        .map(|(_, title)| format!("column “{title}” is not read: head it `aliases` if it has names, or else `notes`"))
+        .collect();
+    info.left_out += unknown.len() as u64;
     info.notes = problems.chain(unread).chain(unknown).collect();
     Ok(List { info, entries })
 }

@@ -30,7 +30,7 @@ pub enum Role {
 
 /// Each role, its text in a map, and the words for such a party. A longer word comes before one that it contains.
 const ROLES: [(Role, &str, &[&str]); 6] = [
-    (Role::Holder, "holder", &[PLAIN_HOLDERS, NAMED_HOLDERS]),
+    (Role::Holder, "holder", &[PLAIN_HOLDERS, SALE_HOLDERS, PAYMENT_HOLDERS]),
     (Role::Company, "company", &["company organisation organization business firma société"]),
     (Role::Owner, "owner", &["ultimatebeneficialowner beneficialowner owner ubo shareholder"]),
     (Role::Director, "director", &["managingdirector director ceo geschäftsführer dirigeant gérant"]),
@@ -39,8 +39,10 @@ const ROLES: [(Role, &str, &[&str]); 6] = [
 ];
 /// The words for the party whose columns need no such word.
 const PLAIN_HOLDERS: &str = "accountholder holder customer client kontoinhaber titulaire";
-/// The words for a party to a sale or a payment.
-const NAMED_HOLDERS: &str = "soldto billto buyer supplier vendor shipper counterparty payee payer beneficiary \
+/// The words for a party to a sale.
+const SALE_HOLDERS: &str = "soldto billto buyer supplier vendor shipper";
+/// The words for a party to a payment.
+const PAYMENT_HOLDERS: &str = "counterparty payee payer beneficiary \
     empfänger creditor debtor empfaenger zahlungsempfänger zahlungsempfaenger begünstigter beguenstigter zahler \
     zahlungspflichtiger gläubiger schuldner gegenpartei bénéficiaire beneficiaire payeur créancier creancier débiteur \
     debiteur contrepartie beneficiario beneficiário ordenante ordinante pagador acreedor deudor creditore debitore \
@@ -123,6 +125,10 @@ impl PartyField {
 
     pub(crate) fn party(self) -> PartyKey {
         (self.role.unwrap_or_default(), self.word, self.number.unwrap_or(1))
+    }
+
+    pub(crate) fn is_of_payment(self) -> bool {
+        PAYMENT_HOLDERS.split(' ').any(|word| word == self.word)
     }
 
     /// Whether it is the whole name of a party with a role.

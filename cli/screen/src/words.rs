@@ -141,7 +141,7 @@ impl UncheckedReason {
                 );
             }
             Self::Name(NotChecked::UnknownLetters) => {
-                "letters that are garbled or cannot be compared: give the Latin spelling"
+                "letters that are garbled, masked or cannot be compared: give the whole name in Latin letters"
             }
             Self::Name(NotChecked::OnlyCommonWords) => "only words that many companies have: give the whole name",
             Self::Name(NotChecked::OneWord) => "one word is too little for a person: give the whole name, or the kind",

@@ -56,8 +56,16 @@ fn is_day(date: &DateRange) -> bool {
 
 /// Whether people type it, or programs store it, for an unknown date. Somebody may still be born on it.
 fn is_placeholder(date: &DateRange) -> bool {
-    const USUAL: [(i16, i8, i8); 7] =
-        [(1950, 1, 1), (1969, 12, 31), (1970, 1, 1), (1980, 1, 1), (1999, 9, 9), (1999, 12, 31), (2000, 1, 1)];
+    const USUAL: [(i16, i8, i8); 8] = [
+        (1950, 1, 1),
+        (1960, 1, 1),
+        (1969, 12, 31),
+        (1970, 1, 1),
+        (1980, 1, 1),
+        (1999, 9, 9),
+        (1999, 12, 31),
+        (2000, 1, 1),
+    ];
     let (first @ (year, month, day), last) = date.span();
     let is_repeated = month == day && year % 100 == i16::from(day);
     last.0 < 1905 || (first == last && (is_repeated || USUAL.contains(&first)))

@@ -4,6 +4,9 @@ use comity_core::Timestamp;
 use comity_core::subjects::subject::{CountryCode, SubjectKind};
 use comity_core::values::edtf::DateRange;
 
+/// Programs put the day of the export in place of an unknown date, and an export can be some days old.
+const EXPORT_AGE_MICROS: i64 = 7 * 24 * 60 * 60 * 1_000_000;
+
 /// Whom to look for. Only the name is needed.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 #[allow(missing_docs, reason = "a name that says everything needs no comment")]
@@ -27,14 +30,15 @@ pub struct Customer {
 }
 
 impl Customer {
-    /// Removes dates to come, and what databases have in place of an unknown date: they would exclude the right person.
+    /// Removes dates to come, and what programs write in place of an unknown date: they would exclude the right person.
     /// Returns whether there were any.
     pub fn remove_false_dates(&mut self, now: Timestamp) -> bool {
+        let exported = Timestamp::from_micros(now.as_micros() - EXPORT_AGE_MICROS).unwrap_or(now);
         let is_false = |date: &mut DateRange| {
             let (first, last) = date.span();
             first.0 < 1905
                 || (first == last && matches!(first, (1970, 1, 1) | (1969, 12, 31)))
-                || date.from.is_after(now)
+                || date.from.is_after(exported)
         };
         self.birth_dates.extract_if(.., is_false).count() > 0
     }

@@ -69,6 +69,8 @@ struct Pair<'a> {
     is_former: bool,
     /// Whether the customer's date of birth may be the subject's, although it is not among the subject's own.
     may_be_born_then: bool,
+    /// Whether the customer's dates are surely the dates of birth of the one person whom it names.
+    has_one_persons_dates: bool,
     /// Those of the subject's that the customer has, too.
     identifiers: Vec<&'a Identifier>,
     has_own_identifier: bool,
@@ -103,7 +105,17 @@ impl Evidence {
         let has_own_identifier = self.has_own_identifier;
         let may_be_born_then = other_births.allow(&customer.birth_dates);
         let is_former = *is_former;
-        let pair = Pair { customer, subject, is_former, may_be_born_then, identifiers, has_own_identifier, birth };
+        let has_one_persons_dates = birth.is_some() && !customer.shares_dates && holders::is_one_person(customer);
+        let pair = Pair {
+            customer,
+            subject,
+            is_former,
+            may_be_born_then,
+            has_one_persons_dates,
+            identifiers,
+            has_own_identifier,
+            birth,
+        };
         let is_whole =
             self.names.entry(MatchedWords::Customer).or_default().iter().any(|name| name.score >= WHOLE_MIN_SCORE);
         let mut found = Vec::new();
@@ -155,7 +167,8 @@ impl Pair<'_> {
                 (Some(run), !has_other_party)
             }
         };
-        let has_own_dates = is_alone && !customer.shares_dates && !self.may_be_born_then;
+        // Any word before or after the listed name can make it that of a firm or a couple.
+        let has_own_dates = part.is_none() && self.has_one_persons_dates && !self.may_be_born_then;
         if agreement == Some(Agreement::FarApart) && has_own_dates && !has_identifier {
             return None;
         }

@@ -9,7 +9,22 @@ use crate::letters::{Script, tokens};
 pub(crate) fn is_garbled(text: &str) -> bool {
     // Without spaces, `_` and `|` separate words.
     let has_spaces = text.trim().contains(' ');
-    text.contains('?') || has_wrong_encoding(text) || text.split_whitespace().any(|it| has_sign(it, has_spaces))
+    text.contains('?')
+        || has_wrong_encoding(text)
+        || text.split_whitespace().any(|word| has_sign(word, has_spaces) || is_masked(word))
+}
+
+/// Whether a program has hidden a word, or has written that it is missing: `Kor*****`, `XXXXX`, `NULL`.
+fn is_masked(word: &str) -> bool {
+    const MASKS: [&str; 5] = ["**", "##", "••", "...", "…"];
+    const MISSING: [&str; 7] = ["none", "undefined", "redacted", "masked", "withheld", "provided", "notprovided"];
+    // With a capital at the start, these are names.
+    const MISSING_AS_WRITTEN: [&str; 5] = ["NULL", "null", "nan", "NaN", "\\N"];
+    let bare = word.trim_matches(|c: char| !c.is_alphanumeric()).to_lowercase();
+    MASKS.iter().any(|mask| word.contains(mask))
+        || bare.contains("xxx")
+        || MISSING.contains(&bare.as_str())
+        || MISSING_AS_WRITTEN.contains(&word)
 }
 
 /// Whether a name could stand in a text unnoticed, because its script is unknown or was lost.

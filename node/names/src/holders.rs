@@ -6,9 +6,15 @@ use std::collections::BTreeSet;
 use crate::customer::Customer;
 use crate::inflection;
 use crate::letters::{Letters, Token, tokens};
+use crate::minor_words::is_legal_form;
 use crate::name::{Class, Name, WORDS_MAX};
 
 const CONJUNCTIONS: [&str; 8] = ["&", "+", "and", "or", "und", "et", "и", "c/o"];
+/// Words that show a second holder or a body, and at which a name is not split.
+const NOT_OF_ONE_PERSON: &str = "ou oder e/o y/o e/ou et/ou en/of und/oder and/or u/o eheleute ehepaar familie erben \
+    époux epoux consorts succession famille echtpaar erven coniugi eredi cónyuges herederos family heirs estate trust";
+/// After another word, as in `M. Mme`, these titles can be those of a spouse.
+const SECOND_TITLES: [&[u8]; 5] = [b"mrs", b"mme", b"madame", b"frau", b"sra"];
 /// A sole trader's name has no more words than this.
 const TRADER_WORDS_MAX: usize = 4;
 
@@ -39,6 +45,20 @@ impl<'a> NameQuery<'a> {
     fn holder(text: impl Into<Cow<'a, str>>, class: Option<Class>) -> Self {
         Self { text: text.into(), class, is_holder: true, has_kind: false, is_text: false }
     }
+}
+
+/// Whether the customer is surely one human being. Otherwise its date can be a spouse's, or the day of a founding.
+pub(crate) fn is_one_person(customer: &Customer) -> bool {
+    let name = customer.name.to_lowercase();
+    let words = tokens(&name);
+    let shows_other = |word| CONJUNCTIONS.contains(&word) || NOT_OF_ONE_PERSON.split(' ').any(|other| other == word);
+    // Two letters, as in `As` and `Co`, are often a part of a person's name.
+    let has_legal_form = words.iter().any(|word| word.letters.len() > 2 && is_legal_form(&word.letters));
+    let is_couple = words.iter().skip(1).any(|word| SECOND_TITLES.contains(&word.letters.as_slice()));
+    customer.kind.is_none_or(|kind| Class::of(kind) == Class::Person)
+        && !name.split_whitespace().any(shows_other)
+        && !has_legal_form
+        && !is_couple
 }
 
 /// Every name but [`Customer::name`].

@@ -12,8 +12,8 @@ const LABELS: [&str; 5] = ["dateofbirth", "datesofbirth", "birthdate", "daymonth
 const REMARK_ENDS: [&str; 3] = ["note", "commentaire", "remark"];
 /// A longer text before a colon is a sentence.
 const LABEL_MAX_WORDS: usize = 3;
-const BIRTH_WORDS: [&str; 10] =
-    ["born", "birth", "birthdate", "dob", "dobs", "yob", "né", "née", "naissance", "geboren"];
+const BIRTH_WORDS: [&str; 12] =
+    ["born", "birth", "birthdate", "dob", "dobs", "dpob", "dopb", "yob", "né", "née", "naissance", "geboren"];
 /// So many words after a word for birth can still belong to its dates.
 const WORDS_AFTER_BIRTH: usize = 12;
 const YEARS: RangeInclusive<i16> = 1900..=2099;
@@ -158,7 +158,12 @@ mod tests {
 
     #[test]
     fn a_year_of_birth_in_a_sentence_excludes_nobody() {
-        for note in ["Also reported as born in Homs on 4 Mar. 1962.", "Uses D.O.B. 1960 to 1964", "Né vers 1962"] {
+        for note in [
+            "Also reported as born in Homs on 4 Mar. 1962.",
+            "Uses D.O.B. 1960 to 1964",
+            "Né vers 1962",
+            "(DPOB - 1962)",
+        ] {
             assert!(with_note(note).allow(&dates("1962-03-04")), "{note}");
             assert!(!with_note(note).allow(&dates("1990-03-04")), "{note}");
         }

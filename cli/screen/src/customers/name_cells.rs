@@ -43,8 +43,12 @@ pub(super) fn add_other_names(customer: &mut Customer, row: &GridRow, party: &Pa
         let given = cells(row, party.names.iter().filter(|it| it.suffix == family.suffix), Field::GivenNames).next()?;
         Some(format!("{given} {}", unless_placeholder(row.cells.get(family.at)?)?))
     });
-    let people: Vec<String> =
+    let mut people: Vec<String> =
         person.filter(|_| of(Field::FamilyName).next().is_some()).into_iter().chain(pairs).collect();
+    // `Helga, Oskar` can be the given names of a couple.
+    for (couple, family) in of(Field::GivenNames).filter(|cell| cell.contains(',')).zip(of(Field::FamilyName)) {
+        people.extend(couple.split(',').take(VALUES_MAX).map(|given| format!("{} {family}", given.trim())));
+    }
     if lines.len() > 1 || !people.is_empty() {
         customer.parts = [lines, people].concat();
     }

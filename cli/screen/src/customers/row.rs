@@ -9,7 +9,7 @@ use comity_names::Customer;
 use super::table::{RowReading, Table};
 use super::{doubts, further, looks};
 use crate::answer::UncheckedReason;
-use crate::cell::{CellTextStatus, FurtherCell, RowCell, RowKind};
+use crate::cell::{CellTextStatus, ColumnName, FurtherCell, RowCell, RowKind};
 use crate::customer_field::CustomerField as Field;
 use crate::party::ScreenedParty;
 
@@ -47,6 +47,13 @@ impl From<Customer> for CustomerRow {
 }
 
 impl CustomerRow {
+    /// The columns of its further cells that look like whole names.
+    pub(crate) fn columns_with_names(&self) -> impl Iterator<Item = &ColumnName> {
+        let single = self.cells.iter().filter(|cell| cell.reading != CellTextStatus::Neighbours);
+        let names = single.filter(|cell| self.kind == RowKind::Customer && looks::is_full_name(&cell.text));
+        names.map(|cell| &*cell.column).filter(|column| !looks::is_other_header(&column.header))
+    }
+
     /// Whether a row that is no customer looks like one, and not like a title.
     pub(crate) fn may_name_somebody(&self) -> bool {
         match self.cells.as_slice() {

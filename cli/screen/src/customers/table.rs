@@ -106,7 +106,10 @@ impl<'a> RowReading<'a> {
     /// The filled cells that a dismissal must cover beside the id and the parties.
     pub(super) fn further_cells(&self) -> Vec<RowCell> {
         let layout = &self.table.layout;
-        let is_further = |at: usize| !self.covered.contains(&at) && layout.content(at).field() != Some(Field::Varies);
+        // The numbers of payments can begin again in each file, so only its amount and its date tell one from another.
+        let is_payment = layout.parties.iter().any(|party| party.of.is_of_payment());
+        let may_change = |at: usize| !is_payment && layout.content(at).field() == Some(Field::Varies);
+        let is_further = |at: usize| !self.covered.contains(&at) && !may_change(at);
         let filled = self.row.cells.iter().enumerate().filter(|(at, text)| !text.is_empty() && is_further(*at));
         filled.map(|(at, text)| RowCell { column: layout.column_name(at), text: text.clone() }).collect()
     }
@@ -132,8 +135,10 @@ impl<'a> RowReading<'a> {
         customer.birth_dates = self
             .values(at, Field::BirthDate, |column, text| value_parsing::dates_in(sample, column.day_order, text))
             .concat();
-        customer.shares_dates = !customer.birth_dates.is_empty()
-            && self.columns_of(at, Field::BirthDate).any(|(_, column)| !column.content.is_declared());
+        // An unknown kind can be that of a joint account or a sole trader.
+        let may_be_anothers = self.unread.contains(&Field::Kind)
+            || self.columns_of(at, Field::BirthDate).any(|(_, column)| !column.content.is_declared());
+        customer.shares_dates = !customer.birth_dates.is_empty() && may_be_anothers;
         customer.countries = self.values(at, Field::Country, |_, text| CountryCode::of_text(text));
         customer.identifiers = self.values(at, Field::Identifier, |_, text| value_parsing::identifier(text));
         add_other_names(&mut customer, self.row, columns);

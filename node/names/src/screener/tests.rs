@@ -67,6 +67,7 @@ fn only_the_same_day_of_birth_makes_a_name_certain() {
         ("1961-03-04", "1971-03-05", Verdict::None),
         ("1961-01-01", "1971-01-01", Verdict::None),
         ("1961-03-04", "1911-11-11", Verdict::Possible),
+        ("1971-03-04", "1960-01-01", Verdict::Possible),
         ("1900-01-01", "1971-03-04", Verdict::Possible),
         ("1961-01-01", "1961-01-01", Verdict::Possible),
         ("1961", "1961-06-17", Verdict::Possible),
@@ -126,7 +127,22 @@ fn a_date_or_kind_excludes_only_its_own_party() {
     }
     let beside = |parts: [&str; 2]| Customer { parts: parts.map(str::to_owned).into(), ..born_later(parts[0]) };
     assert_eq!(holders(&beside(["Tern Air Ltd", "Oscar Dravene"])), [Some("Oscar Dravene".to_owned())]);
-    assert_eq!(holders(&beside(["Dravenne, Oskar", "Oskar Dravenne"])), []);
+    assert_eq!(holders(&Customer { kind: None, ..beside(["Dravenne, Oskar", "Oskar Dravenne"]) }), []);
+    assert_eq!(holders(&born_later("Oskar Dravenne")), [None], "a sole trader's date can be that of the firm");
+    for name in [
+        "M. ou Mme Oskar Dravenne",
+        "Oskar Dravenne e/o H. Brandt",
+        "Eheleute Oskar Dravenne",
+        "Sr. y Sra. Oskar Dravenne",
+        "Oskar Dravenne Trust",
+        "Oskar Dravenne Ltd",
+        "OOO Oskar Dravenne",
+        "Oskar Dravenne Trading",
+        "Helga&Oskar Dravenne",
+        "M. Mme Oskar Dravenne",
+    ] {
+        assert_ne!(holders(&customer(name, "1994", "")), [], "{name}");
+    }
     assert_eq!(holders(&Customer { shares_dates: true, ..customer("Oskar Dravenne", "1994", "") }), [None]);
     let confirmed = screen(oskar("1961-03-04"), &customer("Helga Brandt & Oskar Dravenne", "1961-03-04", ""));
     assert_eq!(confirmed.verdict(), Verdict::Certain);
@@ -611,7 +627,7 @@ fn a_whole_name_is_found_whatever_is_glued_to_it() {
     }
     let born = |day| screener.screen(&customer("PAYPAL *XXOSKARDRAVENNEXX", day, ""), DEFAULT_MIN_SCORE);
     assert_eq!(born("1961-03-04").verdict(), Verdict::Possible);
-    assert_eq!((born("1994").verdict(), born("1994").namesakes.len()), (Verdict::None, 1));
+    assert_eq!(born("1994").verdict(), Verdict::Possible, "a date beside a longer text may be anybody's");
 }
 
 #[test]
@@ -750,6 +766,13 @@ fn a_name_that_cannot_be_compared_is_not_cleared() {
         ("สมชาย ใจดี", Some(NotChecked::UnknownLetters)),
         ("Ivan ??????", Some(NotChecked::UnknownLetters)),
         ("Mira Orl#nte", Some(NotChecked::UnknownLetters)),
+        ("Mira Orl*****", Some(NotChecked::UnknownLetters)),
+        ("XXXXX XXXXX", Some(NotChecked::UnknownLetters)),
+        ("Mira NULL", Some(NotChecked::UnknownLetters)),
+        ("Mira Orl•••", Some(NotChecked::UnknownLetters)),
+        ("nan nan", Some(NotChecked::UnknownLetters)),
+        ("Mira Null", None),
+        ("[redacted]", Some(NotChecked::UnknownLetters)),
         ("Mira Orlante", None),
         ("Khimvolna", None),
     ] {
@@ -865,4 +888,11 @@ fn a_registration_or_call_sign_needs_no_digit_if_it_is_that_of_a_craft() {
     }
     assert!(!is_hit(&aircraft, "EP-ZQJ"));
     assert!(!is_hit(&with_call_sign(SubjectKind::Organization, "EP-ZQH"), "HMZF"));
+}
+
+#[test]
+fn the_day_of_an_export_is_no_date_of_birth() {
+    let mut born = customer("Oskar Dravenne", "2027-01-10 2027-01-08 2026-12-24", "");
+    assert!(born.remove_false_dates("2027-01-10T06:00:00Z".parse().unwrap()));
+    assert_eq!(born.birth_dates, ["2026-12-24".parse().unwrap()]);
 }

@@ -45,12 +45,17 @@ async fn a_row_that_can_match_nobody_is_named_and_an_empty_list_is_refused() {
 }
 
 #[tokio::test]
-async fn a_column_of_reasons_is_not_screened_against_and_is_no_dead_end() {
+async fn a_column_of_reasons_is_no_gap_and_an_unknown_one_with_names_clears_nobody() {
     let home = published();
     let own = "Name,Reason,Narrative,Associates\nTolan Verikadze,Front Man,Ada Tern Fraud,Ali Nour\n";
     fs::write(home.path().join("own.csv"), own).unwrap();
     let (exit, said) = screen(&home, "name\nAda Tern\n", LIST).await;
-    assert!(exit == Exit::Ok && said.err().contains("columns that are not read: Associates\n"), "{}", said.err());
+    assert_eq!(exit, Exit::Incomplete);
+    assert!(said.err().contains("column “Associates” is not read"), "{}", said.err());
+    for (header, expected) in [("notes", Exit::Ok), ("aliases", Exit::Hit), ("", Exit::Incomplete)] {
+        fs::write(home.path().join("own.csv"), own.replace("Associates", header)).unwrap();
+        assert_eq!(screen(&home, "name\nAda Tern\nAli Nour\n", LIST).await.0, expected, "{header}");
+    }
 }
 
 #[tokio::test]

@@ -70,3 +70,24 @@ async fn another_payment_to_an_account_with_an_open_alert_is_new() {
     assert_eq!(with_receipt(&home, &file("T1"), &since).await.0, Exit::Incomplete);
     assert_eq!(with_receipt(&home, &file("T2"), &since).await.0, Exit::Hit);
 }
+
+#[tokio::test]
+async fn the_dismissal_of_one_payment_covers_no_later_one_with_its_number() {
+    let home = published();
+    comity(&home, "key ~/key").await;
+    fs::write(home.path().join("map"), "Amount = 'varies'").unwrap();
+    let file = |amount: &str| format!("id,payee.name,payee.account,Amount\n1,Oskar Dravenne,,{amount}\n");
+    let results = with_receipt(&home, &file("40.00"), "--map ~/map").await.1;
+    assert_eq!(decide(&home, "dismiss", &results["customers"][0]["hits"][0]).await, Exit::Ok);
+    assert_eq!(with_receipt(&home, &file("40.00"), "--map ~/map").await.0, Exit::Ok);
+    assert_eq!(with_receipt(&home, &file("95000.00"), "--map ~/map").await.0, Exit::Hit);
+}
+
+#[tokio::test]
+async fn the_date_of_one_spouse_clears_no_joint_account() {
+    let file = "given_names,family_name,birth_date\n\"Helga, Oskar\",Dravenne,1994-05-17\n";
+    let home = published();
+    comity(&home, "key ~/key").await;
+    assert_eq!(with_receipt(&home, &file.replace("Helga, ", ""), "").await.0, Exit::Ok);
+    assert_eq!(with_receipt(&home, file, "").await.0, Exit::Hit);
+}

@@ -148,7 +148,7 @@ fn a_hit_names_its_column_and_a_repeated_name_or_number_adds_none() {
         ("name,identifier\nTern Ltd,KLMRSYDA001", &["b -"]),
         ("name,holder.birth_date,Account Name\nOskar Dravenne,1994,Oskar Dravenne", &["p C"]),
         ("name,birth_date,aliases\nOskar Dravenne,1994,Oskar Dravenne", &[]),
-        ("name,holder.birth_date,Account Name\nIvo Oskar Dravenne,1994,Oskar Dravenne", &["p C"]),
+        ("name,holder.birth_date,Account Name\nIvo Oskar Dravenne,1994,Oskar Dravenne", &["p C", "p -"]),
         ("name,IMO,Remark\nTern,9074729,IMO 9074729", &["v -"]),
         ("name,Details 2,Details 1\nHelga Brandt,SOLVENTS FZE 12,PAID FOR ZARVAND", &["c C+B"]),
         ("Payment Details 1,Payment Details 2\nPAY THRU KLMR,SYDA", &["b A+B"]),
