@@ -6,7 +6,7 @@ mod import;
 mod settings;
 mod types;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::Timestamp;
 use comity_core::official::designation::Designation;
@@ -97,13 +97,18 @@ impl OfficialLists {
              ) ORDER BY s.at",
         );
         let rows = select.bind(at.as_micros()).fetch_all(&mut self.database.read().await?).await?;
-        let record = |row| {
-            Ok::<_, StoreError>(SourceRecord {
-                list: columns::parse_column(row, "list")?,
-                id: columns::parse_column(row, "record")?,
-            })
-        };
-        rows.iter().map(|row| Ok((record(row)?, columns::instant(row, "at")?))).collect()
+        rows.iter().map(|row| Ok((source_record(row)?, columns::instant(row, "at")?))).collect()
+    }
+
+    /// The records that their lists have had, and no longer have.
+    #[boxed]
+    pub async fn removed(&self) -> Result<BTreeSet<SourceRecord>, StoreError> {
+        let select = query(
+            "SELECT d.list, d.record FROM designation d WHERE d.document IS NULL AND NOT EXISTS (
+                 SELECT 1 FROM designation e WHERE e.list = d.list AND e.record = d.record AND e.snapshot > d.snapshot
+             )",
+        );
+        select.fetch_all(&mut self.database.read().await?).await?.iter().map(source_record).collect()
     }
 
     /// The texts of a record, the oldest first, each with the snapshot that brought it. At most the newest 1,000.
@@ -199,6 +204,10 @@ impl OfficialLists {
     ) -> Result<Vec<Change>, StoreError> {
         changes(&mut self.database.read().await?, list, between, after, limit).await
     }
+}
+
+fn source_record(row: &Row) -> Result<SourceRecord, StoreError> {
+    Ok(SourceRecord { list: columns::parse_column(row, "list")?, id: columns::parse_column(row, "record")? })
 }
 
 #[cfg(test)]

@@ -2,6 +2,8 @@
 
 pub(crate) mod background;
 mod batch_cautions;
+mod changed_sources;
+mod commands;
 pub(crate) mod consequences;
 pub(crate) mod entry_cautions;
 mod texts;

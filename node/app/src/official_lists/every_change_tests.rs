@@ -142,7 +142,7 @@ pub(super) fn official() -> Marking {
     Marking::originator_only(Tier::Official)
 }
 
-async fn store_draft(node: &TestNode, part: PublicPart) -> RecordId {
+pub(super) async fn store_draft(node: &TestNode, part: PublicPart) -> RecordId {
     let document = canonical::to_vec(&Proposal::of_text(part, official()));
     node.records.editor.create_record(&operator(), RecordKind::Proposal, &document, None).await.unwrap().id
 }

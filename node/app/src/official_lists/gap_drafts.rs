@@ -64,6 +64,7 @@ impl OfficialLists {
             return self.replace_measures(author, (&self.find_gaps(author).await?, &open), filter, given).await;
         }
         let surveyed = self.find_gaps_for(author, filter).await?;
+        self.check_filter(filter, &surveyed)?;
         let (mut done, mut texts, mut measures) = (GapDrafts::default(), Vec::new(), Vec::new());
         let wanted = surveyed.wanted(&surveyed.report.gaps, filter);
         for gap in wanted.iter().copied() {

@@ -23,11 +23,12 @@ impl OfficialLists {
     /// The current gaps, with the open drafts that this person may know of.
     ///
     /// # Errors
-    /// The lists cannot be read.
+    /// The lists cannot be read, or the filter names an entry or a programme that can have no gap.
     #[boxed]
     pub async fn gaps(&self, person: &SpiffeId, filter: &GapFilter) -> Result<GapReport, AppError> {
         let drafted = self.open_drafts(person).await?;
         let surveyed = self.find_gaps_for(person, filter).await?;
+        self.check_filter(filter, &surveyed)?;
         let gaps = surveyed.wanted(&surveyed.report.gaps, filter).into_iter();
         let gaps = gaps.map(|gap| (gap.clone(), drafted.of(gap).map(str::to_owned))).collect();
         let dismissed = surveyed.wanted(&surveyed.report.dismissed, filter).len();

@@ -9,7 +9,7 @@ use comity_core::official::designation::Designation;
 use comity_core::official::gaps::{Contributor, Gap, GapId, GapKind, Report, Survey, close_reviewed, duplicate_entry};
 use comity_core::official::same_subject::Group;
 use comity_core::subjects::subject::{SourceRecord, SubjectKind};
-use comity_core::{MemberId, SpiffeId, Timestamp};
+use comity_core::{FieldProblem, MemberId, SpiffeId, Timestamp, Violations};
 use comity_names::NameSearch;
 
 use crate::agreed_list::EntryView;
@@ -123,6 +123,27 @@ impl OfficialLists {
             idle_rules,
             own_measures,
         })
+    }
+
+    /// INVARIANT: "no gaps" is never the answer to a typing error, or to the number of a merged entry.
+    pub(super) fn check_filter(&self, filter: &GapFilter, surveyed: &SurveyResult) -> Result<(), Violations> {
+        let refused = |field, problem: String| Err(Violations::one(field, FieldProblem::NotAllowed.explained(problem)));
+        for entry in &filter.entries {
+            if self.consensus.read(|list| list.entry(entry).is_none()) {
+                return refused("entry", format!("the agreed list has no entry {entry}"));
+            }
+            let survivor = self.consensus.read(|list| list.mergers().survivor(entry).clone());
+            if survivor != *entry {
+                return refused("entry", format!("{entry} was merged into {survivor}, which has its gaps"));
+            }
+        }
+        for code in &filter.programmes {
+            let mut profiles = surveyed.subjects.groups.all().iter().flat_map(Group::profiles);
+            if !profiles.any(|profile| profile.programmes().iter().any(|it| it.code.eq_ignore_ascii_case(code))) {
+                return refused("programme", format!("no imported list has a subject under {code}"));
+            }
+        }
+        Ok(())
     }
 
     /// Turns the missing entries of delisted subjects into gaps of their former entries.

@@ -1,17 +1,20 @@
 //! A filter drafts changed posts, and only ids draft remarks and reasons.
 
 use comity_core::approvals::approval::CautionCode;
+use comity_core::list::Choice;
 use comity_core::official::designation::Designation;
 use comity_core::official::gaps::{GapKind, GivenParts, Remedy};
 
 use super::every_change_tests::{
-    carry_out, dismiss, drafted_by_ids, follow_routine, import, import_columns, listed_by, official, only_gap, tasks,
-    text_of, whole_record,
+    carry_out, dismiss, drafted_by_ids, drafted_text, follow_routine, import, import_columns, import_of, listed_by,
+    official, only_gap, store_draft, tasks, text_of, whole_record,
 };
 use super::following_tests::{drafted, gaps};
+use crate::ApproverDecision;
 use crate::official_lists::drafted::DraftedItem;
 use crate::official_lists::gap_drafts::GapDraftOptions;
-use crate::test_node::operator;
+use crate::official_lists::gaps::GapFilter;
+use crate::test_node::{TestNode, approver, operator};
 
 /// A record that refers to no other record, since the node would lack that.
 fn own_record() -> Designation {
@@ -95,6 +98,41 @@ async fn whoever_approves_a_draft_is_told_that_its_record_has_changed_since() {
     assert!(!is_told().await);
     import(&node, &first).await;
     assert!(is_told().await);
+}
+
+#[tokio::test]
+async fn whoever_approves_a_vote_or_a_measure_is_told_that_its_record_is_gone() {
+    let record = own_record();
+    let node = TestNode::with_rules(4).await;
+    let removed = CautionCode::SourceChanged { records: vec![record.record.to_string()] };
+    let is_told =
+        async |id: &str| node.approvals.approval(&operator(), id).await.unwrap().warnings.cautions.contains(&removed);
+    import(&node, &record).await;
+    let draft = store_draft(&node, drafted_text(&record)).await;
+    node.approve(node.ballots.requests.request_tabling(&operator(), draft, None, None).await.unwrap()).await;
+    let ballot = node.agreed_list.consensus().read(|list| list.open_ballots().next().unwrap().id.to_string());
+    let vote = node.ballots.requests.request_vote(&operator(), &ballot, Choice::Yes, None, false).await.unwrap();
+    let vote = node.approvals.ask(vote).await.unwrap().approval.id;
+    assert!(!is_told(&vote).await);
+    import_of(&node, "FR", &[]).await;
+    assert!(is_told(&vote).await);
+
+    import(&node, &record).await;
+    node.approvals.decide(&approver(), &vote, ApproverDecision::Yes(None)).await.unwrap();
+    let measure = drafted(&node, &[], by_filter()).await.approval.unwrap().approval.id;
+    assert!(!is_told(&measure).await);
+    import_of(&node, "FR", &[]).await;
+    assert!(is_told(&measure).await);
+}
+
+#[tokio::test]
+async fn a_filter_that_can_find_no_gap_is_refused() {
+    let (node, entry) = listed_by("FR", &own_record()).await;
+    let find = async |filter| node.official_lists.gaps(&operator(), &filter).await.map(drop);
+    let of_entry = |entry| GapFilter { entries: [entry].into(), ..GapFilter::default() };
+    find(of_entry(entry)).await.unwrap();
+    find(of_entry("CW-2020-0099".parse().unwrap())).await.unwrap_err();
+    find(GapFilter { programmes: ["CHEMM".to_owned()].into(), ..GapFilter::default() }).await.unwrap_err();
 }
 
 #[tokio::test]

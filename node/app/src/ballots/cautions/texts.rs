@@ -2,11 +2,12 @@
 
 use std::collections::BTreeMap;
 
+use comity_core::SpiffeId;
 use comity_core::approvals::action::{Action, CommandAction};
 use comity_core::approvals::approval::CautionCode;
 use comity_core::list::annulment::annulled_origins;
 use comity_core::list::consolidated_text::Amendment;
-use comity_core::list::{Choice, Delisting, EntryId, ListState, Measure, Motion};
+use comity_core::list::{Delisting, EntryId, ListState, Measure, Motion};
 use comity_core::messages::reason::Reason;
 use comity_core::official::gaps::GapId;
 use comity_core::official::same_subject::Profile;
@@ -14,12 +15,11 @@ use comity_core::records::proposal::lost::Parts;
 use comity_core::records::proposal::{Proposal, PublicPart};
 use comity_core::records::secret_overlap::{common_words, in_public};
 use comity_core::subjects::attack::KnownAttacks;
-use comity_core::subjects::subject::SourceRecord;
-use comity_core::{RecordId, SpiffeId};
 
 use crate::ballots::BallotView;
 use crate::ballots::batches::batch_requests::BatchRequest;
 use crate::ballots::cautions::BallotCautions;
+use crate::ballots::cautions::commands::WithText;
 use crate::ballots::planning::batch_items::text_digests;
 use crate::ballots::proposals::{proposal_of, tabled_by};
 use crate::ballots::reading::listed_already::record;
@@ -30,9 +30,6 @@ use crate::records::cautions::former_entries::FormerEntry;
 
 /// How much of the words from an assessment is quoted.
 const WORDS_MAX_CHARS: usize = 200;
-
-/// A command, with the text of its proposal, ballot or entry.
-pub(super) type WithText<'a> = (&'a CommandAction, Option<&'a PublicPart>);
 
 impl BallotCautions {
     /// The cautions of a command that is requested alone.
@@ -159,32 +156,6 @@ impl BallotCautions {
         Ok(found)
     }
 
-    /// Warns of tabling a draft whose official records have changed since it was made: it may have what they withdrew.
-    async fn add_changed_sources(
-        &self,
-        commands: &[WithText<'_>],
-        found: &mut [Vec<CautionCode>],
-    ) -> Result<(), AppError> {
-        let tabled = |(action, part): &WithText<'_>| match action {
-            CommandAction::Table { proposal, .. } if !(*part)?.subject.source_records.is_empty() => Some(*proposal),
-            _ => None,
-        };
-        let ids: Vec<RecordId> = commands.iter().filter_map(tabled).collect();
-        let created = self.store.records().creation_times(&ids).await.map_err(InternalError::Store)?;
-        let Some(oldest) = created.values().min() else { return Ok(()) };
-        let changed = self.store.official_lists().changed_after(*oldest).await.map_err(InternalError::Store)?;
-        for (command, found) in commands.iter().zip(found) {
-            let (Some(created), Some(part)) = (tabled(command).and_then(|id| created.get(&id)), command.1) else {
-                continue;
-            };
-            let has_changed = |record: &&SourceRecord| changed.get(*record).is_some_and(|at| at > created);
-            let records =
-                Vec::from_iter(part.subject.source_records.iter().filter(has_changed).map(ToString::to_string));
-            found.extend((!records.is_empty()).then_some(CautionCode::SourceChanged { records }));
-        }
-        Ok(())
-    }
-
     /// Warns of listing a subject whose earlier draft was erased. Its gap stays open for whoever may not know that.
     async fn add_erased_drafts(
         &self,
@@ -290,12 +261,6 @@ impl BallotCautions {
         };
         let refusals = self.undone_by(author, &listings).await?.into_iter().map(refusal).collect();
         self.batches.leave_out(set, refusals).await
-    }
-
-    /// The motion that a command tables or votes for.
-    fn supported_by(&self, action: &CommandAction) -> Option<Motion> {
-        let CommandAction::Vote { ballot, choice: Choice::Yes, .. } = action else { return tabled_by(action) };
-        self.consensus.read(|list| Some(list.ballot(ballot).filter(|it| it.is_open())?.motion.clone()))
     }
 
     /// The earlier decisions that each motion would undo with its text.

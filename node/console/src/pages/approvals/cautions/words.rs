@@ -218,8 +218,8 @@ texts! { pub(super) struct Words {
         "Tant que cela dure, aucun nœud partenaire n’en est informé : contactez les partenaires autrement.";
     source_changed: "An official list has changed since this was drafted",
         "Une liste officielle a changé depuis la rédaction du projet";
-    compare_source: "The draft may have what {} no longer says: compare them, or withdraw it and draft again.",
-        "Le projet peut contenir ce qui ne figure plus dans {} : comparez-les, ou retirez-le et refaites-le.";
+    compare_source: "It may rest on what {} no longer says: compare them before you approve.",
+        "Cela peut reposer sur ce qui ne figure plus dans {} : comparez avant d’approuver.";
     on_own_list: "Your state’s own official list seems to have this subject",
         "La liste officielle de votre État semble comprendre cette personne ou entité";
     own_position: "Your national sanction may still be in force: check that before you approve.",
