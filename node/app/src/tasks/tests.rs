@@ -236,7 +236,12 @@ async fn a_measure_on_a_former_entry_is_a_task_until_it_is_kept_and_after_an_ann
     assert_eq!(keys(&node, &colleague).await, [format!("end/{mistaken}")]);
     let kept = page(&node, &colleague, TaskFilter { ticked: true, ..TaskFilter::default() }).await.tasks.remove(0);
     assert_eq!((kept.kind.word().as_str(), kept.ticked.unwrap().by), (Tick::MeasureKept.task_word(), operator()));
-    let (id, day) = ("Vek".parse().unwrap(), "2021".parse().unwrap());
+    let id: comity_core::list::MeasureId = "Vek".parse().unwrap();
+    let day = "2021".parse().unwrap();
+    let author = operator();
+    let later =
+        node.ballots.requests.request_measure_end(&author, mistaken.clone(), id.clone(), "2098".parse().unwrap());
+    assert!(later.await.unwrap_err().to_string().contains("has not come yet"));
     node.approve(node.ballots.requests.request_measure_end(&operator(), mistaken, id, day).await.unwrap()).await;
     assert!(tasks(&node, &colleague).await.is_empty());
 }

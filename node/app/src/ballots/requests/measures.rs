@@ -3,13 +3,15 @@
 use comity_core::approvals::action::CommandAction;
 use comity_core::list::{EntryId, ListState, Measure, MeasureId};
 use comity_core::values::edtf::{DateRange, PartialDate};
-use comity_core::{FieldProblem, SpiffeId, Violations};
+use comity_core::{FieldProblem, SpiffeId, Timestamp, Violations};
 
 use crate::action::ApprovalRequest;
 use crate::ballots::requests::BallotRequests;
 use crate::boxed::boxed;
 use crate::error::AppError;
 use crate::fresh;
+
+const DAY_MICROS: i64 = 24 * 60 * 60 * 1_000_000;
 
 impl BallotRequests {
     /// Asks that this member attach a measure of its own to an entry.
@@ -67,6 +69,13 @@ impl BallotRequests {
         let mut violations = Violations::default();
         let now = self.consensus.read(ListState::list_time);
         own.check_end("ended", ended, now, &mut violations);
+        // INVARIANT: an end can never be changed, so it is recorded only once it has come. An annulment could call for an
+        // earlier one. East of Greenwich, a day begins before it does in UTC.
+        let tomorrow = Timestamp::from_micros(comity_system::now().as_micros() + DAY_MICROS);
+        if tomorrow.is_some_and(|tomorrow| ended.is_after(tomorrow)) {
+            let problem = format!("{ended} has not come yet: record the end on that day, because it cannot be changed");
+            violations.push("ended", FieldProblem::InFuture.explained(problem));
+        }
         // A measure cannot be ended after its own expiry date.
         let days = |date: PartialDate| DateRange::single(date).span();
         if let Some(until) = own.until.filter(|until| days(*until).1 < days(ended).0) {

@@ -27,7 +27,7 @@ texts! { struct Words {
     one_by_one: "Each measure needs its own request.", "Chaque mesure fait l’objet d’une demande distincte.";
     choose: "Select the measure that has ended.", "Sélectionnez la mesure qui a été levée.";
     from: "from {}", "à compter du {}";
-    ended: "On what date did it end, or will it end?", "À quelle date prend-elle fin ?";
+    ended: "On what date did it end?", "À quelle date a-t-elle pris fin ?";
     ended_hint: "For example, 3 February 2026.", "Par exemple, 3 février 2026.";
     sentence: "once a second person in your ministry has approved it, the end date is published and cannot be changed.", "après approbation par une seconde personne de votre ministère, la date de levée est publiée et ne peut plus être modifiée.";
     send: "Request approval", "Demander l’approbation";
