@@ -36,7 +36,8 @@ fn body(page: &mut Page, body: &ReadBody) {
             assessment(page, body.assessment.as_deref());
         }
         ReadBody::Opinion(body) => {
-            page.heading(&format!("Opinion on {}: {}", body.about, body.stance));
+            // The record's title has the stance, unless it is a reply or a covering note, which have none.
+            page.heading(&format!("Message on {}", body.about));
             page.prose(body.text.as_deref().unwrap_or_default());
         }
         ReadBody::DelistingRequest(body) => {

@@ -1,9 +1,11 @@
 //! All that is kept of an own record, for the copy that a person may ask for.
 
+use comity_core::records::document::ReadBody;
 use comity_core::sharing::dossier::Addressee;
 use comity_core::{Marking, RecordId, RecordKind, SpiffeId, Timestamp, VersionId};
+use comity_store::notes::NoteKind;
 use comity_store::sharing::outbox::Release;
-use serde_json::{Value, json};
+use serde_json::{Map, Value, json};
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
@@ -68,6 +70,7 @@ impl Recalls {
             authorities: Vec::new(),
             marking: row.document.marking().clone(),
         };
+        let petitioner = self.petitioner_of(id).await?;
         // Versions are numbered among those that the person may see, so that no number tells of a hidden one.
         let mut number = 0;
         let mut bytes = 0;
@@ -92,7 +95,14 @@ impl Recalls {
                 exported.next = Some(number);
                 break;
             }
-            let document = if with_sources { shown.to_json() } else { fields_of(&json!(shown.read_body())) };
+            let body = shown.read_body();
+            let mut fields = if with_sources { fields_in(&shown.to_json()) } else { fields_of(&json!(body)) };
+            // A reply or a covering note is stored as support of the own proposal, which nobody has chosen.
+            if matches!(body.upgraded(), ReadBody::Opinion(opinion) if opinion.about.originator() == id.originator()) {
+                fields.remove("stance");
+            }
+            fields.extend(petitioner.iter().map(|name| ("petitioner".to_owned(), json!(name))));
+            let document = Value::Object(fields).to_string().into_bytes();
             bytes += document.len();
             exported.marking = exported.marking.combine(shown.marking());
             exported.versions.push(ExportedVersion {
@@ -110,19 +120,35 @@ impl Recalls {
         }
         Ok(exported)
     }
+
+    /// Who wrote a request for delisting. That is kept beside the record, so that it is never shared.
+    async fn petitioner_of(&self, id: RecordId) -> Result<Option<String>, AppError> {
+        if id.kind() != RecordKind::Opinion {
+            return Ok(None);
+        }
+        let notes = self.store.notes().last_of(NoteKind::Petitioner, &[id.to_string()]).await;
+        Ok(notes.map_err(InternalError::Store)?.pop().map(|note| String::from_utf8_lossy(&note.document).into_owned()))
+    }
+}
+
+fn fields_in(document: &[u8]) -> Map<String, Value> {
+    serde_json::from_slice(document).unwrap_or_default()
 }
 
 /// A body is an object with one field, which is named after its kind.
-fn fields_of(body: &Value) -> Vec<u8> {
-    body.as_object().and_then(|kinds| kinds.values().next()).unwrap_or(body).to_string().into_bytes()
+fn fields_of(body: &Value) -> Map<String, Value> {
+    body.as_object().and_then(|kinds| kinds.values().next()?.as_object().cloned()).unwrap_or_default()
 }
 
 #[cfg(test)]
 mod tests {
+    use comity_core::RecordKind;
     use comity_core::testing::member;
+    use serde_json::json;
 
     use crate::recalls::take_back_tests::{Partner, node, shared};
     use crate::test_node::{operator, person, proposal};
+    use crate::{DelistingOutcome, NewDelistingRequest};
 
     #[tokio::test]
     async fn each_version_comes_with_its_receivers_within_the_clearance_and_sources_only_if_asked_for() {
@@ -130,7 +156,7 @@ mod tests {
         let record = shared(&node, "secret").await;
         Partner::of(&node, "DE").fetch().await;
         let mut later: serde_json::Value = proposal("Second").replace("confidential", "restricted").parse().unwrap();
-        later["sources"] = serde_json::json!([{"description": "An informer"}]);
+        later["sources"] = json!([{"description": "An informer"}]);
         node.edit(record, &later.to_string()).await;
         let has_source = |document: &[u8]| String::from_utf8_lossy(document).contains("An informer");
 
@@ -143,6 +169,31 @@ mod tests {
         let low = node.recalls.export_record(&person("operator", "low"), record, 0, true).await.unwrap();
         assert_eq!(low.marking.tier, comity_core::Tier::Restricted);
         assert!(matches!(&low.versions[..], [only] if has_source(&only.document) && only.releases.is_empty()));
+    }
+
+    #[tokio::test]
+    async fn a_request_for_delisting_has_its_petitioner_and_a_reply_has_no_stance() {
+        let node = node().await;
+        let text_of = async |id| {
+            let mut exported = node.recalls.export_record(&operator(), id, 0, false).await.unwrap();
+            String::from_utf8(exported.versions.remove(0).document).unwrap()
+        };
+        let about = node.draft().await.id;
+        let entry = crate::approvals::link_tests::table(&node, about, None).await;
+        let day = comity_system::now().to_jiff().to_zoned_datetime(jiff::tz::TimeZone::UTC).date();
+        let new = NewDelistingRequest { entry, received: day, due: day, note: String::new(), from: "Ilka Tern".into() };
+        let DelistingOutcome::Done(request) = node.delistings.register_delisting(&operator(), new).await.unwrap()
+        else {
+            panic!("a request on an own entry needs no approval")
+        };
+        assert!(text_of(request).await.contains(r#""petitioner":"Ilka Tern""#));
+
+        let reply = json!({"marking": {"tier": "restricted"}, "about": about, "stance": "support", "text": "Doubts."});
+        let reply = reply.to_string();
+        let stored = node.records.editor.create_record(&operator(), RecordKind::Opinion, reply.as_bytes(), None).await;
+        let text = text_of(stored.unwrap().id).await;
+        assert!(text.contains("Doubts."), "{text}");
+        assert!(!text.contains("stance"), "{text}");
     }
 
     #[tokio::test]
