@@ -29,7 +29,10 @@ pub(super) fn check(installation: &Installation<'_>) -> Vec<Finding> {
     let mut findings: Vec<Finding> = warnings(config, now()).into_iter().map(finding).collect();
     match last_backup(config) {
         Ok(Some(last)) if findings.is_empty() => {
-            findings.push(Finding::ok(CHECK, format!("the newest is of {}: {}", last.created_at, last.path.display())));
+            // Only the keys folder can open a backup.
+            let unchecked = "Its contents were not checked: comity-node backup verify does that";
+            let found = format!("the newest is of {}: {}. {unchecked}", last.created_at, last.path.display());
+            findings.push(Finding::ok(CHECK, found));
         }
         Ok(_) => {}
         Err(error) => findings.push(Finding::warning(

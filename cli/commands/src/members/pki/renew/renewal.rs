@@ -132,6 +132,12 @@ impl Renewal {
         self.places.iter().any(|place| place.key.is_some())
     }
 
+    /// When the oldest of its files is due.
+    pub(super) fn due(&self) -> Option<Timestamp> {
+        let due_s = self.places.iter().map(|place| due_at_s(&place.certificate)).min()?;
+        Timestamp::from_micros(due_s.saturating_mul(1_000_000))
+    }
+
     /// The expiry of the oldest of its files.
     pub(super) fn valid_until(&self) -> Timestamp {
         let ends = self.places.iter().map(|place| place.certificate.not_after);

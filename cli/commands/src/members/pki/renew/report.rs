@@ -20,6 +20,7 @@ pub(super) fn show(
         .iter()
         .chain(browsers.iter().filter(|it| it.status == Status::NotDue))
         .filter(|renewal| renewal.status <= Status::FormerAuthority);
+    let first_due = kept_up.clone().filter_map(Renewal::due).min();
     let first_expiry = kept_up.map(Renewal::valid_until).min();
     let view = View {
         member: folder.member.to_string(),
@@ -55,8 +56,9 @@ pub(super) fn show(
         session.output.note(&format!("next:  once the new authority is approved:  comity pki renew{typed} --all"));
     } else if has(Status::Due) && dry_run {
         session.output.note("next:  repeat this without --dry-run");
-    } else if let Some(at) = first_expiry.filter(|_| !has(Status::Due)) {
-        session.output.note(&format!("next:  repeat this before {}", time_argument::local_core(at)));
+    } else if let Some((due, expiry)) = first_due.zip(first_expiry).filter(|_| !has(Status::Due)) {
+        let [due, expiry] = [due, expiry].map(time_argument::local_core);
+        session.output.note(&format!("next:  repeat this after {due}. The first certificate expires {expiry}"));
     }
     Ok(())
 }
