@@ -14,8 +14,10 @@ texts! { struct Words {
     now: "The ballot closes immediately: {}.", "Le scrutin est clos immédiatement : {}.";
     veto: "This is a veto.", "Cela équivaut à un veto.";
     open: "The ballot remains open.", "Le scrutin reste ouvert.";
-    one_missing: "The motion then needs one more vote in favour.", "Il manque alors une voix favorable pour l’adoption.";
-    missing: "The motion then needs {} more votes in favour.", "Il manque alors {} voix favorables pour l’adoption.";
+    one_missing: "After that, one more vote in favour would adopt the motion.",
+        "Une voix favorable de plus entraînerait ensuite l’adoption.";
+    missing: "After that, {} more votes in favour would adopt the motion.",
+        "{} voix favorables de plus entraîneraient ensuite l’adoption.";
     held: "The hold {} lasts until {} at the latest.", "La mise en attente {} court jusqu’au {} au plus tard.";
     later: "If no state takes any further action, the ballot closes on {}: {}.", "Sans autre intervention des États, le scrutin sera clos le {} : {}.";
     no_deadline: "There is no deadline.", "Aucun délai n’est fixé.";

@@ -102,7 +102,7 @@ async fn sets_are_tabled_voted_on_and_given_a_measure() {
     accessible(&mut browser, &visitor, "de-operator-desk-1", &["/sets", VOTES]);
     // A tabling is not a vote, so France votes too.
     for (state, effect) in
-        [("fr", "The motion then needs one"), ("de", "The ballot closes immediately: the motion is adopted.")]
+        [("fr", "After that, one more vote"), ("de", "The ballot closes immediately: the motion is adopted.")]
     {
         visitor.act_as(&format!("{state}-operator-desk-1"));
         let check = wait_until(effect, async || {
