@@ -35,7 +35,7 @@ fn a_true_a_forged_and_an_older_list_get_the_commands_verdicts() {
     page.open_with(&["today/proof.json", "genesis.json"]);
     let said = page.comity("reader", &format!("list verify today/proof.json {GENESIS}"));
     // Only the command goes on, with the log entries that a proof never has, and with the entries.
-    assert_eq!(page.verdict(), in_one_line(said.out.split_once("\n  commands").unwrap().0));
+    assert_eq!(page.verdict(), in_one_line(said.out.split_once("\n  log entries").unwrap().0));
     assert!(page.text(".card").contains("a rollback was not checked"));
     let memory = page.save("Save the memory file", "json");
     page.write("memory.json", memory);
